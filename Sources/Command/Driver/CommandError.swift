@@ -39,7 +39,7 @@ package struct CommandError: Error {
   }
 }
 
-/// Refuses an input that is missing or a folder.
+/// Throws a usage error if the path does not exist or is a folder.
 package func requireFile(_ path: String) throws(CommandError) {
   var isFolder: ObjCBool = false
   guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {

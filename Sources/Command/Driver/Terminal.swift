@@ -56,8 +56,8 @@ package enum Terminal {
 
   package static let isInGitHubActions = ProcessInfo.processInfo.environment["GITHUB_ACTIONS"] == "true"
 
-  /// The only way to send a workflow command to the runner. It goes to standard error, which the runner also reads, to
-  /// keep it out of the results.
+  /// Sends a workflow command to the GitHub Actions runner. It is written to standard error, which the runner also
+  /// reads, to keep it out of the results.
   package static func tellGitHub(_ command: String) { writeAll(command + "\n", to: 2) }
 
   package static func harmless(_ text: String, isJSON: Bool = false) -> String {

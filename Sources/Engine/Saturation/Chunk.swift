@@ -3,20 +3,21 @@ import DistCheckKernel
 /// A violation, a reached goal or an evaluation error. It still has to be confirmed in the specification itself.
 package struct SaturationFinding {
   package var part: SpecificationPart
-  /// The stored state in which it was found.
+  /// The number of the stored state in which the finding was made.
   package var state: Int
-  /// The core after the step from that state, if the finding is about a step or its target.
+  /// The successor state without its messages, if the finding is about a step or its successor.
   package var target: [UInt64]?
   package var error: EvaluationError?
-  /// Whether the part depends on the messages in flight, so that the search cannot evaluate it.
+  /// Whether the evaluated code depends on the messages in flight, in which case this search cannot evaluate it.
   package var readsNetwork: Bool = false
 }
 
-/// A run of states that one worker processes, and the results.
+/// A batch of consecutive states that one worker processes, together with the results.
 ///
 /// Workers only read the store. The search adds the results of the chunks in order, so nothing depends on timing.
 final class Chunk {
-  /// A successor that the store did not cover, or whose step or sent messages are new to its local states.
+  /// A successor to add to the search. Either no stored state covers it, or its step or its sent messages have not been
+  /// recorded for its local states yet.
   struct Candidate {
     var parent: Int
     var action: Int
@@ -26,9 +27,9 @@ final class Chunk {
   /// The positions in the frontier that are still to be processed. A worker stops at an unknown message or an error.
   var pending: Range<Int> = 0..<0
   let candidates: FlatList<Candidate> = FlatList()
-  /// The packed core and the set of messages of each candidate.
+  /// For each candidate, the packed state without messages, followed by its set of messages.
   let words: FlatList<UInt64> = FlatList()
-  /// The records of sent messages that have no number yet.
+  /// The sent messages that are not in the `MessageTable` yet.
   let unknownMessages: FlatList<UInt64> = FlatList()
   var findings: [SaturationFinding] = []
 

@@ -1,7 +1,8 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Learns the `MessageClasses` from the local graph, by partition refinement, and verifies them in every core.
+/// Learns which messages are equivalent (`MessageClasses`) by partition refinement on the `LocalGraph`. It verifies the
+/// result in every *core*, which is a state without its messages.
 ///
 /// `learn()` only guesses, because it tries the messages in a few *example* cores for each local state. `verify()` tries
 /// them in all cores, and turns the cores that disagree into further examples.
@@ -17,18 +18,20 @@ final class ClassLearner {
   private var graph: LocalGraph { classes.graph }
   private var messages: MessageTable { classes.messages }
 
-  /// A partition for each local state. Position 0 stands for no message, and position i + 1 for the ith in the inbox.
-  /// The label of a position is the first position in its class.
+  /// For each local state, a partition of the receiver's messages into equivalence classes. Position 0 stands for no
+  /// message, and position i + 1 for message i of the inbox. Each position is labelled with the first position in its
+  /// class.
   private let labels: FlatList<Int32> = FlatList()
   private let starts: FlatList<Int> = FlatList()
   /// For each local state, the last version that split one of its classes, or a class of a successor.
   private let splitVersions: FlatList<Int32> = FlatList()
-  /// The examples of local states, other than their first cores.
+  /// For each local state, the cores in which `learn()` tries the messages, besides the first core with that local
+  /// state.
   private var examples: [Int: [Int]] = [:]
   private var exampleCount: Int = 0
   private var learnedFacts: Int = 0
 
-  /// For each core and receiver, whether the classes are known to be right there.
+  /// For each pair of a core and a receiver, whether the message classes have been verified.
   private let isVerified: FlatList<Bool> = FlatList()
   /// For each core, the number of messages that were possible when it was last verified.
   private let possibleCounts: FlatList<Int32> = FlatList()
@@ -52,17 +55,17 @@ final class ClassLearner {
     possibleCounts.deallocate()
   }
 
-  /// Each term only grows, so the sum changes whenever one of them does.
+  /// A number that changes whenever there is something new to learn from. None of the added counts ever decreases.
   private var facts: Int { graph.localCount + graph.edgeCount + messages.count + exampleCount }
   var isUpToDate: Bool { facts == learnedFacts }
-  /// About how many messages `learn()` has to receive.
+  /// An estimate of the cost of `learn()`, as the number of message deliveries that it has to evaluate.
   var cost: Int { (graph.localCount + exampleCount) * messages.count / graph.receiverCount }
-  /// The memory for the labels and the classes after the next `learn()`.
+  /// An estimate of the bytes that the labels and the classes will take after the next `learn()`.
   var byteCount: Int {
     max(8 * cost, labels.byteCount + classes.byteCount) + isVerified.byteCount + possibleCounts.byteCount
   }
 
-  /// Whether the expansion of a state may have relied on an equivalence that has been withdrawn since.
+  /// Whether a state was expanded with message classes that may since have been split.
   func isOutdated(_ state: CoverStore.State) -> Bool {
     (0..<graph.receiverCount).contains { receiver in
       let local = graph.local(of: receiver, in: Int(state.core))
@@ -93,7 +96,7 @@ final class ClassLearner {
   private func inbox(of local: Int) -> FlatList<Int32> { messages.inboxes[graph.receiver(of: local)] }
   private func partition(of local: Int) -> UnsafeMutablePointer<Int32> { labels.base + starts[local] }
 
-  /// Labels each position with the first that has the same key.
+  /// Groups positions by key: each position is labelled with the first position that has the same key.
   @inline(never)
   private static func group(_ keys: UnsafePointer<UInt64>, count: Int, into labels: UnsafeMutablePointer<Int32>) {
     var slots = [Int32](repeating: -1, count: 3 * count)
@@ -160,7 +163,7 @@ final class ClassLearner {
     return splits
   }
 
-  /// Compares the new partitions with the published classes.
+  /// Records the local states whose message classes have been split since the classes were last published.
   private func noteSplits() {
     splitVersions.append(repeating: -1, count: graph.localCount - splitVersions.count)
     var isSplit = [Bool](repeating: false, count: graph.localCount)
@@ -174,7 +177,8 @@ final class ClassLearner {
       if isSplit[local] { splitVersions[local] = version }
     }
 
-    // The classes of a successor have decided whether that successor was covered.
+    // Mark the predecessors too, because their expansion used the old classes to decide whether a successor was
+    // covered.
     for index in 0..<graph.edgeCount where isSplit[Int(graph.edge(index).target)] {
       splitVersions[Int(graph.edge(index).source)] = version
     }
@@ -199,9 +203,10 @@ final class ClassLearner {
 
   // MARK: Verification
 
-  /// Checks the classes in all cores. They must be up to date, and are no longer so if a core disagrees.
+  /// Verifies the message classes in all cores. The classes must be up to date. A core that contradicts them becomes a
+  /// new example, so they then have to be learned again.
   ///
-  /// - Returns: False if a core disagrees although it is an example already, so that there is nothing more to learn.
+  /// - Returns: False if a contradicting core is already an example, in which case learning again would not help.
   func verify(onProgress: () -> Void) -> Bool {
     possible.propagate { control.pointee.isStopped }
     isVerified.append(repeating: false, count: graph.cores.count * graph.receiverCount - isVerified.count)
@@ -221,7 +226,8 @@ final class ClassLearner {
     defer { sets.deallocate() }
     sets.extend(to: cores.count)
 
-    // Classes only get smaller, so they stay right unless more messages have become possible.
+    // Splitting a verified class keeps it correct, so a core is verified again only if more messages have become
+    // possible in it.
     for (index, core) in cores.enumerated() {
       possible.write(in: core, to: sets[index])
       let count = Int32(sets[index].count)
@@ -229,7 +235,7 @@ final class ClassLearner {
       for receiver in 0..<receiverCount { isVerified[core * receiverCount + receiver] = false }
     }
 
-    // An evaluation error leaves its pair of a core and a receiver unverified.
+    // If an evaluation error occurs, the current pair of core and receiver stays unverified.
     var pair = cores.lowerBound * receiverCount
     let end = cores.upperBound * receiverCount
     while pair < end && !control.pointee.isStopped {
@@ -246,7 +252,7 @@ final class ClassLearner {
     }
   }
 
-  /// Doubles the examples of each local state that has cores which disagree.
+  /// Adds cores that failed verification as examples to learn from, roughly doubling the examples of each local state.
   private func addExamples() -> Bool {
     var added = [Int](repeating: 0, count: graph.localCount)
     for pair in isVerified.indices where !isVerified[pair] {

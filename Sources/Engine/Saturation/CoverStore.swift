@@ -1,4 +1,5 @@
-/// Stores states as a core and a set of messages. A state is dropped if another with the same core covers its messages.
+/// Stores each state as a set of messages and a *core*, which is the rest of the state. A state is dropped if another
+/// state with the same core *covers* it, which means that it has an equivalent of every message that still matters.
 ///
 /// Every stored set holds only messages that were really sent on the way to its state. So equivalences that turn out to
 /// be wrong can make the store lack states for a while, but never make it hold an unreachable one.
@@ -19,7 +20,7 @@ struct CoverStore {
 
   let classes: MessageClasses
   let states: FlatList<State> = FlatList()
-  /// For each core, its first uncovered state.
+  /// For each core, the head of the linked list of its states that no other state covers.
   private let heads: FlatList<Int32> = FlatList()
   private let sets: MessageSets
   let possible: PossibleMessages

@@ -53,7 +53,8 @@ struct EffectComparison {
     classes.graph.unpack(core, into: runner.core)
     runner.begin()
 
-    // A ring descends, so only its smallest member is followed by a larger one.
+    // Check each class once. A class is a circular list in descending order, so only its smallest member links to a
+    // larger one.
     for index in ring.indices {
       let message = Int(inbox[index])
       if ring[index] == MessageClasses.dead && possible.contains(message) {

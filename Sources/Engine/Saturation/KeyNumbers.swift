@@ -1,6 +1,7 @@
 import DistCheckRuntime
 
-/// Numbers keys of a fixed width in the order of their insertion. Any thread can look keys up while none inserts one.
+/// Assigns consecutive numbers to fixed-width keys, in insertion order. Concurrent lookups are safe as long as no
+/// thread is inserting.
 struct KeyNumbers {
   let width: Int
   private let keys: FlatList<UInt64> = FlatList()

@@ -2,12 +2,13 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// The cores that a search has reached, the local states of their receivers, and the steps between those local states.
+/// The cores (states without their messages) that a search has reached, the local state of each receiver in them, and
+/// the steps between those local states.
 ///
 /// The variables that belong to no node count as one more receiver. It gets no messages, but its state can tell much
 /// about which messages have been sent; see `PossibleMessages`.
 struct LocalGraph {
-  /// A step changes one local state into another, after which a permutation makes the core canonical.
+  /// A step from one local state to another, with the symmetry permutation that canonicalises the resulting state.
   struct Edge {
     var source: Int32
     var target: Int32
@@ -16,9 +17,9 @@ struct LocalGraph {
 
   let cores: KeyNumbers
   let coreProjection: Projection
-  /// For each local state, the first core that has it.
+  /// For each local state, the first core in which it occurred.
   let firstCores: FlatList<Int32> = FlatList()
-  /// A key is the number of a receiver, followed by its packed bits.
+  /// Numbers the local states. Each key is the number of a receiver, followed by that receiver's packed variables.
   private let localKeys: KeyNumbers
   private let localsOfCores: FlatList<Int32> = FlatList()
   private let edges: KeyNumbers = KeyNumbers(width: MemoryLayout<Edge>.size / 8)

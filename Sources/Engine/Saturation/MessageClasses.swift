@@ -5,12 +5,13 @@ import DistCheckRuntime
 /// Equivalent messages have the same effect now and after any further steps. A dead message never has an effect again.
 /// The members of a class form a ring. Messages and local states that are newer than the table are in no class.
 struct MessageClasses {
-  /// Takes the place of the next member for a dead message.
+  /// The value in `nextMembers` that marks a dead message, which can never have an effect again.
   static var dead: Int { -1 }
 
   let messages: MessageTable
   let graph: LocalGraph
-  /// The offset of each local state's entries in `nextMembers`, and then the end of the last.
+  /// The offset of each local state's entries in `nextMembers`. A final element marks the end of the last state's
+  /// entries.
   let starts: FlatList<Int> = FlatList()
   let nextMembers: FlatList<Int32> = FlatList()
 
@@ -21,7 +22,8 @@ struct MessageClasses {
 
   var byteCount: Int { starts.byteCount + nextMembers.byteCount }
 
-  /// The next member of the class of each message in the receiver's inbox.
+  /// The message classes of a local state as circular lists: for each message in the inbox, the next equivalent
+  /// message.
   func ring(in local: Int) -> UnsafeBufferPointer<Int32> {
     guard local &+ 1 < starts.count else { return UnsafeBufferPointer(start: nil, count: 0) }
     return UnsafeBufferPointer(start: nextMembers.base + starts[local], count: starts[local &+ 1] &- starts[local])

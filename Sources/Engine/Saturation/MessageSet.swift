@@ -37,7 +37,7 @@ struct MessageSets {
 
   subscript(index: Int) -> MessageSet { MessageSet(words: words.base + index &* width, width: width) }
 
-  /// Appends empty sets until there is this number of sets.
+  /// Appends empty sets until the list has `count` sets.
   func extend(to count: Int) { words.append(repeating: 0, count: count &* width &- words.count) }
 
   /// Makes room in all sets, after messages have been added to the table.

@@ -2,7 +2,8 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// Numbers the messages that a search has seen. Under symmetry, it holds all images of each message.
+/// Assigns a number to each message that a search has seen. Under symmetry, it also holds all permuted versions of each
+/// message.
 ///
 /// Permutations are numbered as in `Canonicalizer.permutationNumber`.
 struct MessageTable {
@@ -47,9 +48,10 @@ struct MessageTable {
     }
   }
 
-  /// Adds a message and its orbit.
+  /// Adds a message, and all its permuted versions under symmetry.
   ///
-  /// - Parameter core: Any core. A message is permuted as a part of a state.
+  /// - Parameter core: Any state with empty networks. It is needed because a message can only be permuted inside a
+  ///   state.
   func insert(_ record: UnsafePointer<UInt64>, _ receivers: Receivers, _ group: SmallGroup?, core: [UInt64]) {
     records.insert(record)
     var image = core

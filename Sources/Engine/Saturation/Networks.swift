@@ -18,7 +18,7 @@ package struct Networks {
     var significantBits: UnsafeMutableBufferPointer<UInt64>
   }
 
-  /// The seal in a transport byte has room for this many network numbers.
+  /// The maximum number of networks. A sealed network stores its number in three spare bits of its transport byte.
   package static var limit: Int { 7 }
 
   let sites: UnsafeMutableBufferPointer<Site>
@@ -50,10 +50,11 @@ package struct Networks {
 
   // MARK: Seals
 
-  /// The number of the network that has this sealed transport; see `Transport`.
+  /// Extracts the network's number from the transport byte of a sealed network; see `Transport`.
   static func network(sealedAs transport: UInt8) -> Int { Int(transport &>> 5) &- 1 }
 
-  /// Copies a core, and seals its networks, so that the specification cannot read them unnoticed.
+  /// Copies a state with empty networks, and marks the networks as sealed, so that any read by the specification is
+  /// detected.
   func seal(_ core: UnsafePointer<UInt64>, into state: UnsafeMutablePointer<UInt64>) {
     state.update(from: core, count: stateWords)
     let bytes = UnsafeMutableRawPointer(state).assumingMemoryBound(to: UInt8.self)

@@ -14,13 +14,14 @@ struct OtherMessages {
     var answer: Int = 0
   }
 
-  /// The number of combinations of answers that one evaluation may have.
+  /// The maximum number of combinations of answers to `count` and `contains` that are tried for one evaluation.
   private static var combinationLimit: Int { 100_000 }
 
   let queries: FlatList<Query> = FlatList()
   /// The record of the message that each query is about.
   private let subjects: FlatList<UInt64> = FlatList()
-  /// The number of queries that are answered. A further one is an evaluation error, which has the line of the query.
+  /// The maximum number of network queries to answer. The next query raises an evaluation error, which reveals its
+  /// source line.
   private let limit: UnsafeMutablePointer<Int> = .filled(with: 0)
   private let combinations: UnsafeMutablePointer<Int> = .filled(with: 0)
   private let networks: Networks
@@ -34,7 +35,7 @@ struct OtherMessages {
     combinations.deallocate()
   }
 
-  /// Answers the queries of this thread while the body runs.
+  /// Runs `body`, and answers the `count` and `contains` queries that it makes to sealed networks on this thread.
   func answering(_ body: () -> Void) {
     withUnsafePointer(to: self) { context in
       ce_answer_network_queries(context) { context, transport, message in
@@ -70,7 +71,8 @@ struct OtherMessages {
     return false
   }
 
-  /// Makes the next evaluation fail at the last query that was told of other messages.
+  /// Makes the next evaluation fail at the last query whose answer assumed other messages, so that the error points to
+  /// that query.
   func failAtDecidingQuery() {
     var index = max(0, queries.count - 1)
     while index > 0 && queries[index].answer == 0 { index -= 1 }
@@ -101,8 +103,9 @@ struct OtherMessages {
     return value(of: query)
   }
 
-  /// The answers to `count` are an empty network, each number of other messages up to the capacity, and two extremes.
-  /// The negative one exposes a bound that even an empty network exceeds.
+  /// The current answer to a query. For `count`, the answers stand for an empty network, each number of other messages
+  /// up to the capacity, a huge number and a negative number. The negative number detects a bound that even an empty
+  /// network exceeds.
   private func value(of query: Query) -> Int {
     guard query.isCount else { return query.answer }
     return switch query.answer - networks.sites[query.network].capacity {

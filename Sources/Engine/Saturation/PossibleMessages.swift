@@ -23,7 +23,8 @@ struct PossibleMessages {
     for receiver in 0..<graph.receiverCount { sets[graph.local(of: receiver, in: core)].formUnion(set) }
   }
 
-  /// Carries the messages along all edges of the local graph, since a message stays in flight forever.
+  /// Propagates the possible messages along all edges of the local graph, since this search never removes a message
+  /// once it is sent.
   func propagate(until isStopped: () -> Bool) {
     let table = sets.table
     var hasChanged = true

@@ -59,7 +59,8 @@ extension SaturatedSearch {
     return images
   }
 
-  /// The steps that receive a message, or that need none. Returns nil after an evaluation error.
+  /// The steps that receive `message` or, if it is nil, the steps that need no message. Returns nil after an evaluation
+  /// error.
   @_optimize(none)
   package func steps(from core: [UInt64], receiving message: [UInt64]?) -> [CoreStep]? {
     let runner = workers[0].runner
@@ -82,7 +83,8 @@ extension SaturatedSearch {
     return steps
   }
 
-  /// Whether a stored state covers this state or one of its images, and the classes were verified for its messages.
+  /// Whether a stored state covers this state or a symmetric one, with message classes that were verified for its
+  /// messages.
   ///
   /// If several permutations give the same canonical core, the store may have the messages for only one of them.
   package func covers(_ state: [UInt64]) -> Bool {

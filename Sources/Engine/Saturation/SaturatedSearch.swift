@@ -2,19 +2,19 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// Finds the cores that a system can reach with any number of messages in flight.
+/// Finds the *cores* (states without their messages) that a system can reach with any number of messages in flight.
 ///
 /// Each network is a set that only grows. Steps that only add messages are taken at once, and a state is dropped if a
 /// stored state covers it. Documentation/Engine/Saturation.md explains why no reachable core is missed.
 package final class SaturatedSearch {
   package enum Ending {
     case complete
-    /// `SearchControl` has the reason.
+    /// The search was stopped early, for the reason that `SearchControl` records.
     case stopped
-    /// The handler of findings has ended the search.
+    /// The `onFinding` callback ended the search.
     case decided
     case tooManyMessages
-    /// Receiving a message twice in the same state has had different results.
+    /// The specification is nondeterministic: receiving the same message in the same state gave different results.
     case inconsistent
   }
 
@@ -22,7 +22,8 @@ package final class SaturatedSearch {
   package static var permutationLimit: Int { 5_040 }
 
   package let networks: Networks
-  /// Must call `stopChecking` or `end` if the finding has an error, because the same evaluation comes next.
+  /// Called for each finding. After an evaluation error it must call `stopChecking` or `end`, or the search would
+  /// repeat the failing evaluation.
   package var onFinding: (SaturationFinding) -> Void = { _ in }
   package var onProgress: () -> Void = {}
   /// Whether to end the search once the current level has been checked.
@@ -140,8 +141,8 @@ package final class SaturatedSearch {
 
   // MARK: Learning
 
-  /// Learns, and expands the states again that have relied on a wrong guess. Both wait until their cost is small
-  /// compared with the search, or until nothing else is left to do.
+  /// Updates the message classes, and re-expands the states that were expanded with incorrect classes. Both tasks are
+  /// postponed until they are cheap compared with the search so far, or until the frontier is empty.
   private func updateClasses() {
     let isIdle = nextFrontier.count == 0
     if !learner.isUpToDate && (isIdle || expansionsSinceLearning * thresholds.learningEffort >= learner.cost) {
@@ -221,7 +222,7 @@ package final class SaturatedSearch {
         return true
       }
 
-      // New messages come last, because they change the width of the sets.
+      // Add the successors before any new messages, because adding messages changes the width of the message sets.
       for chunk in open { addCandidates(of: chunk) }
       for chunk in open { addFindingsAndMessages(of: chunk) }
       open = open.filter { !$0.pending.isEmpty }

@@ -5,9 +5,10 @@ import DistCheckSymmetry
 /// Saturates and expands stored states on one thread.
 final class SaturationWorker {
   enum Phase {
-    /// Checks the properties of a state, and adds all messages that can be sent without changing its core.
+    /// Checks the properties of a state, and adds all messages that can be sent without changing anything but the
+    /// networks.
     case saturation
-    /// Takes the steps that change the core.
+    /// Takes the steps that change something other than the networks.
     case expansion
   }
 
@@ -21,9 +22,9 @@ final class SaturationWorker {
   private let canonicalizer: Canonicalizer?
   /// For each action, the last state in which it was counted as enabled.
   private let lastEnabled: UnsafeMutableBufferPointer<Int>
-  /// Room for two sets of messages.
+  /// Scratch space for two sets of messages.
   private let sets: FlatList<UInt64> = FlatList()
-  /// The number of each record that the runner's steps send.
+  /// The `MessageTable` number of each message that the collected steps send.
   private let sent: FlatList<Int> = FlatList()
   /// The stored state and the runner's step that are being examined.
   private var state: Int = 0
@@ -47,7 +48,8 @@ final class SaturationWorker {
     lastEnabled = memory.copy(of: Array(repeating: -1, count: system.actions.count))
   }
 
-  /// This is not a deinitialiser, because an evaluation error can leak a reference to the worker.
+  /// Frees the worker's memory. A deinitialiser might never run, because an evaluation error can leak a reference to
+  /// the worker.
   func deallocate() {
     runner.deallocate()
     comparison.deallocate()
@@ -170,7 +172,8 @@ final class SaturationWorker {
     if exchange(&lastEnabled[action], with: state) != state { coverage[action].enabled += 1 }
   }
 
-  /// Makes the successor of a step a candidate, unless it adds nothing to the store and the local graph.
+  /// Adds the successor of a step to the chunk's candidates, unless it would add nothing to the store or the local
+  /// graph.
   private func offer(_ index: Int, from core: Int, _ chunk: Chunk) {
     let messages = messages
     let inFlight = inFlight

@@ -5,7 +5,8 @@ import DistCheckRuntime
 // The seal stops all reads of a network except `count` and `contains`. An evaluation that uses these two is repeated
 // with every possible answer, so the condition is checked on every step, and not just on a sample.
 extension StepRunner {
-  /// Whether the target of `look(at:)` is within the state constraint. More messages must not bring it back inside.
+  /// Whether the state passed to `look(at:)` satisfies the state constraint. Additional messages must not turn a
+  /// violated constraint into a satisfied one.
   @inline(never)
   func isWithinConstraint() -> Bool {
     position.pointee = Position(part: .constraint)
@@ -21,7 +22,8 @@ extension StepRunner {
     return false
   }
 
-  /// Checks the side condition for each instance of an action that has queried a network.
+  /// Checks that other messages in flight cannot enable an instance of this action, or change its effect. It is called
+  /// for actions that have queried a network.
   @inline(never)
   func checkQueries(of action: Action, receiving message: UnsafePointer<UInt64>?) {
     position.pointee.isHypothetical = true
@@ -64,7 +66,7 @@ extension StepRunner {
     return (first..<steps.count).allSatisfy { subsumes(taken, $0) }
   }
 
-  /// Whether a step has the same effect on the core as another, and sends all that the other sends.
+  /// Whether `step` has the same effect as `other` outside the networks, and sends every message that `other` sends.
   private func subsumes(_ step: Int, _ other: Int) -> Bool {
     equal(target(of: step), target(of: other), width: ownWords)
       && steps[other].sent.allSatisfy { sends(step, record($0)) }
@@ -74,7 +76,8 @@ extension StepRunner {
     steps[step].sent.contains { equal(record($0), message, width: networks.recordWords) }
   }
 
-  /// Whether the current answers hold a step back because its own message is in flight, or because too many are.
+  /// Whether the assumed network contents disable a step only to limit sending: either a message that it sends is
+  /// already in flight, or the network that it sends to has too many messages.
   ///
   /// A step that waits for some other message to be gone could not be followed by a receipt of that message. The search
   /// would take both, and so reach states that the specification cannot.
@@ -87,7 +90,8 @@ extension StepRunner {
     }
   }
 
-  /// Repeats an evaluation so that it fails inside the deciding query, whose line the error then has.
+  /// Repeats an evaluation, and makes it fail in the network query that changed its result, so that the error has that
+  /// query's line.
   private func refuse(_ evaluation: () -> Void) -> Never {
     others.failAtDecidingQuery()
     evaluation()

@@ -1,7 +1,8 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Runs the specification on a core with at most one message in flight. Each thread has its own runner.
+/// Runs the specification on a *core* (a state with empty networks) plus at most one message. Each thread has its own
+/// runner.
 ///
 /// Call its methods inside `guarded`. They fail with `NetworkSite.brokenSeal` if other messages could change a result.
 struct StepRunner {
@@ -9,7 +10,7 @@ struct StepRunner {
     var action: Int
     var ordinal: Int
     var changesCore: Bool
-    /// The index of the first record that the step sends.
+    /// The index of the step's first message in the list of sent messages.
     var firstSent: Int
     var sentCount: Int
 
@@ -23,7 +24,7 @@ struct StepRunner {
     var instanceCount: Closure
   }
 
-  /// The evaluation that is running, which is what an evaluation error is blamed on.
+  /// Identifies the code that is being evaluated, so that an evaluation error can be attributed to it.
   struct Position {
     var part: SpecificationPart = .constraint
     /// Whether the evaluation is being repeated with other messages in flight.
@@ -40,7 +41,7 @@ struct StepRunner {
   /// The core from which steps are taken. The caller fills it in, and then calls `begin()`.
   let core: UnsafeMutablePointer<UInt64>
   let steps: FlatList<Step> = FlatList()
-  /// The sealed states that the specification sees.
+  /// The states that are passed to the specification's code. Their networks are sealed, so that reads are detected.
   let source: UnsafeMutablePointer<UInt64>
   let successors: UnsafeMutablePointer<UInt64>
   let constraint: Closure
@@ -58,7 +59,7 @@ struct StepRunner {
   @_optimize(none)
   init(_ system: TransitionSystem, _ networks: Networks, in memory: ScratchMemory) {
     var actions: [Int?: [Action]] = [:]
-    // Losing a message does nothing that not receiving it could not do.
+    // Skip the actions that lose messages. Losing a message has the same effect as never receiving it.
     for (index, action) in system.actions.enumerated() where action.lossOffset == nil {
       actions[system.network(of: action), default: []].append(
         Action(index: index, expand: Closure(of: action.expand), instanceCount: Closure(ofCount: action.instanceCount)))
@@ -104,7 +105,7 @@ struct StepRunner {
 
   // MARK: Steps
 
-  /// The core after a step.
+  /// The state after a step, without its messages.
   func target(of step: Int) -> UnsafeMutablePointer<UInt64> {
     steps[step].changesCore ? targets.base + step &* networks.stateWords : core
   }
@@ -144,7 +145,8 @@ struct StepRunner {
 
     for action in receivingActions[Int(truncatingIfNeeded: message[0])] {
       position.pointee = Position(part: .action(action.index))
-      // The second receipt of a message only leaves it in flight, where it stays anyway.
+      // Run only the first instance. The second differs only in leaving the message in flight, which this search does
+      // anyway.
       _ = expand(action, from: 0, to: 1)
       if buffer.pointee.room < Self.batchSize { takeSuccessors(of: action.index, receiving: message) }
       if _slowPath(others.queries.count > 0) { checkQueries(of: action, receiving: message) }

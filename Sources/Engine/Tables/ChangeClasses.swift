@@ -24,7 +24,7 @@ final class ChangeClasses {
   static var unclassified: Int { 63 }
   private let shards: [Shard] = (0..<64).map { _ in Shard() }
   private let ownerCount: Atomic<Int> = Atomic(0)
-  /// For each predicate, a bit for each part in its projection.
+  /// For each predicate, a bit mask of the parts of the state that it reads.
   private var parts: [UInt64] = []
 
   /// An estimate of the memory in use.
@@ -58,8 +58,8 @@ final class ChangeClasses {
   func `class`(of question: ce_question) -> Int {
     let change = question.change
     let owner = Owner(predicate: question.predicate, word: question.owner)
-    // While the constraint's projection still lacks an atom, an outcome can leave the constraint without changing that
-    // projection.
+    // The change can be empty: a step may violate the state constraint through bytes that are not in the constraint's
+    // projection yet.
     guard change != 0 else { return Self.unclassified }
     return shard(of: owner).changes.withLock { classes in
       let parts = parts[owner.predicate]

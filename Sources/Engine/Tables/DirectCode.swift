@@ -5,7 +5,7 @@ import DistCheckKernel
 package struct DirectCode {
   /// The actions and predicates whose traces reached unknown code, numbered as in `TracedSystem.part(of:)`.
   var untraceable: Set<Int> = []
-  /// The actions that read so much that their rows are seldom used twice.
+  /// The actions that read so much of the state that their cached results are seldom reused.
   var wasteful: Set<Int> = []
 
   func contains(_ function: Int) -> Bool { untraceable.contains(function) || wasteful.contains(function) }

@@ -11,7 +11,8 @@ import Synchronization
 /// whenever its number of values doubles. Earlier states have 0 in that bit, so they stay valid. The key of a
 /// projection gets its bits in the same way.
 final class PartNumbers {
-  /// A `ValueTable`, and the bits that have been assigned to its numbers so far.
+  /// What one part of the state contributes to a projection's key: a table of its values, and the key bits assigned to
+  /// them so far.
   private struct Share {
     var values: ValueTable
     var bits = ce_numbers()
@@ -46,14 +47,15 @@ final class PartNumbers {
   let isExhausted = Atomic(false)
   /// A bit for each projection whose keys have run out of bits, and are therefore no longer valid.
   let wideProjections = Atomic<UInt64>(0)
-  /// The elements of split lists that do not have a count yet.
+  /// Newly discovered elements of split lists (see `SplitList`), for which the state has no count byte yet.
   let unknownElements = Mutex(SplitList.Elements())
-  /// The number of words in a state with the counts of its split lists, and without them.
+  /// The size of a state in words, including the element counts of its split lists. `stateWords` excludes those
+  /// counts.
   let words: Int
   private let stateWords: Int
   private let splitLists: UnsafeMutableBufferPointer<SplitList>
 
-  /// The orbit of each part.
+  /// For each part of the state, the group of parts that are symmetric to it.
   private var orbits: [Orbit] = []
   /// Protects the assignment of bits, which happens only when a part's number of values has doubled.
   private let bitLock: Mutex<Void> = Mutex(())
@@ -61,7 +63,8 @@ final class PartNumbers {
   private let thresholds: TableThresholds
   private let values: UnsafeMutablePointer<ValueTable>
   private var valueTableCount = 0
-  /// The share of each part in each projection, or nil if the projection contains nothing from the part.
+  /// What each part contributes to the key of each projection. An entry is nil if the projection contains nothing from
+  /// the part.
   private let shares: UnsafeMutablePointer<Share?>
   /// For each projection, the bits of the key that have not been assigned to a part yet.
   private let freeBits: UnsafeMutablePointer<Range<Int>>
@@ -172,8 +175,8 @@ final class PartNumbers {
     return areKnown
   }
 
-  /// Records an unknown element and marks the numbers as exhausted, so that new tables with a count for the element
-  /// take over.
+  /// Records a newly discovered list element, and sets `isExhausted`, so that the cache is replaced by one that counts
+  /// this element.
   func note(unknown element: UInt64, of list: ce_split) {
     unknownElements.withLock { _ = $0[list.offset, default: []].insert(element) }
     isExhausted.store(true, ordering: .releasing)
@@ -189,7 +192,7 @@ final class PartNumbers {
     }
   }
 
-  /// The numbers of all parts of a state whose elements are counted.
+  /// Converts a state to the value numbers of its parts. `countElements` must already have been called on the state.
   func numbers(of state: UnsafePointer<UInt64>) -> ce_numbers? {
     var result = ce_numbers()
     for part in 0..<partCount {
@@ -215,7 +218,7 @@ final class PartNumbers {
     return ce_deposit_number(number.word, share.pointee!.bits).low
   }
 
-  /// Finds the unknown elements in the images of a state.
+  /// Records any unknown list elements that occur in the symmetric permutations of a state.
   func countElements(inImagesOf state: UnsafePointer<UInt64>) {
     guard let orbit = orbits.first else { return }
     var image = example
@@ -225,7 +228,7 @@ final class PartNumbers {
     }
   }
 
-  // MARK: Under the lock of an orbit
+  // MARK: Called with the orbit's lock held
 
   private func findOrAdd(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
     // If the numbers have run out, a value may have been added without its permuted images.
@@ -273,9 +276,9 @@ final class PartNumbers {
     return number
   }
 
-  /// The rank of an image holds the numbers of its parts as four 15-bit digits, with the first part's digit highest.
-  /// The image with the lowest rank therefore has its identities sorted, so fewer combinations of values need rows.
-  /// Ties and overflows are harmless.
+  /// One part's contribution to the rank by which symmetric states are compared. A rank holds the value numbers of the
+  /// parts as four 15-bit digits, with the first part highest. So the state with the lowest rank has its identities
+  /// sorted, and fewer combinations of values need to be cached. Ties and overflows are harmless.
   private static func rank(of number: Int, in part: Int) -> UInt64 { number.word << (15 * (3 - part % 4)) }
 
   /// Widens a part by one bit if its next value number would not fit.
@@ -320,9 +323,9 @@ final class PartNumbers {
     return ce_deposit_number(UInt64(number!), share.pointee!.bits).low
   }
 
-  // MARK: While no worker is at work
+  // MARK: Called while all workers are idle
 
-  /// Checks the bits of all parts, and some values of each.
+  /// Checks that no two parts share a bit, and that a sample of each part's values has consistent numbers and keys.
   func checkInvariants() {
     let allBits = (0..<partCount).reduce(into: ce_numbers()) { $0.formUnion(parts[$1].bits) }
     EngineBug.require(allBits.count == (0..<partCount).reduce(0) { $0 + parts[$1].bits.count }, "two parts share a bit")
@@ -339,14 +342,14 @@ final class PartNumbers {
         for projection in 0..<projectionCount {
           let stored = keys(of: number, of: part)[projection]
           EngineBug.require(
-            stored == key(of: projection, part, in: state), "a value has the key of an earlier projection")
-          EngineBug.require(number > 0 || stored == 0, "the first value of a part adds to a key")
+            stored == key(of: projection, part, in: state), "a value has an outdated projection key")
+          EngineBug.require(number > 0 || stored == 0, "the first value of a part has a non-zero projection key")
         }
       }
     }
   }
 
-  /// Sets the atoms that a projection consists of, and recomputes its keys.
+  /// Sets the byte groups (`Partition.Atom`) that a projection consists of, and recomputes its keys.
   func define(projection: Int, atoms: Set<Int>, keyBits: Int) throws(OutOfMemory) {
     freeBits[projection] = 0..<min(keyBits, thresholds.projectionBits)
     wideProjections.bitwiseAnd(~(1 << projection), ordering: .relaxed)

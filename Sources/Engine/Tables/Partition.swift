@@ -30,18 +30,18 @@ final class Partition {
     /// The atom's part; -1 for the bytes of a split list, which belong to no part.
     var part: Int
     var field: Int
-    /// The offset of an element's count. Each count is a separate atom.
+    /// If this atom is the count of a list element, the offset of that count. Each count is a separate atom.
     var element: Int?
   }
 
   static let mostParts = 32
 
-  /// The owner of each part. Identities come first.
+  /// The identity or variable that each part belongs to. The parts of identities come first.
   let owners: [Owner]
   let atoms: [Atom]
   /// The taint of each byte of a state; 0 for a byte without significant bits.
   let taints: [UInt8]
-  /// A mask over a state and the counts that follow it.
+  /// A mask of the bits that carry information, in a state and in the element counts that follow it.
   let significantBits: [UInt64]
   let splitLists: UnsafeMutableBufferPointer<SplitList>
   /// The field that holds the totals of the split lists.
@@ -68,7 +68,7 @@ final class Partition {
     splitNetworks = places.lists.filter { $0.list.links != nil && places.bytes[$0.offset].owner == nil }
     if system.isSymmetric { places.joinTransportsWithMessages() }
 
-    // The last element of a list is read as a whole word.
+    // Add padding, because a whole word is loaded to read the last element of a list.
     let padding = lists.isEmpty ? 0 : 8 + -places.bytes.count & 7
     bits += Array(repeating: 255, count: places.bytes.count - bits.count) + Array(repeating: 0, count: padding)
     significantBits = bits.withUnsafeBytes { Array($0.bindMemory(to: UInt64.self)) }
@@ -169,8 +169,9 @@ private struct Places {
     if case let all = smallOwners(bytes.indices), all.count > Self.mostSmallParts { join(all) }
   }
 
-  /// Appends the counts and the totals of the lists that can be split. An element belongs to the first identity in it
-  /// that has a part, and its case is its field.
+  /// Splits the eligible lists, by appending bytes for their element counts and totals to the state. An element's count
+  /// goes into the part of the first identity that the element mentions and that has a part. Its enum case determines
+  /// its field.
   mutating func splitLists(_ known: SplitList.Elements, example: [UInt64]) -> [SplitList] {
     let parts = Set(bytes.compactMap(\.owner))
     return lists.compactMap { list, offset, size in

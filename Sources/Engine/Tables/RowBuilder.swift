@@ -4,11 +4,12 @@ import DistCheckRuntime
 /// Gathers the outcomes, steps and edges of a row, and writes the row in the layout that `tables.h` describes. Each
 /// thread has its own builder.
 struct RowBuilder {
-  /// The maximum number of outcomes in a row, and of instances that a row passes on to its edges.
+  /// The maximum number of outcomes in a cache row. The same limit applies to the action instances that it defers to
+  /// child rows.
   static var capacity: Int { Int(CE_MOST_OUTCOMES) }
   /// The number of words that a worker reserves from the tables at a time.
   private static var chunk: Int { 1024 }
-  /// The maximum number of words for outcomes and their questions.
+  /// The maximum number of words for a row's outcomes and their predicate lookups (`ce_question`).
   private static var mostWords: Int { 8 * capacity }
 
   /// For each projection, how the next outcome changes the key.
@@ -20,15 +21,16 @@ struct RowBuilder {
   private let deferred = UnsafeMutablePointer<(instances: Instances, dimension: Int)>.allocate(capacity: capacity)
   private var outcomeWords = 0
   private var deferredCount = 0
-  /// A bit for the dimension of each edge.
+  /// A bit mask of the dimensions on which the row's outgoing edges branch.
   private var edges: UInt64 = 0
-  /// A bit for each dimension on the path to the row.
+  /// A bit mask of the dimensions whose values are fixed by the path from the root of the decision tree to this row.
   private var known: UInt64 = 0
-  /// The pattern without its tallies, and the offset of each edge's instances in that pattern.
+  /// The row's `RowPattern` as it is being built, without the tallies. `lists` has the offset of each edge's instances
+  /// in it.
   private let pattern = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords + 2 * capacity)
   private let lists = UnsafeMutablePointer<Int>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
   private var free = (patterns: 0..<0, bodies: 0..<0, entries: 0)
-  /// The words that are reused for the direct rows of each batch.
+  /// The memory for the rows of actions that bypass the cache. It is reused for each batch of states.
   private var directMemory: Range<Int> = 0..<0
 
   func deallocate() {
@@ -58,7 +60,7 @@ struct RowBuilder {
   mutating func discard() { isUnfit = true }
 
   mutating func add(_ instances: Instances, toEdge dimension: Int) {
-    // A path that used the same dimension twice would never end.
+    // A path in the decision tree must not branch on the same dimension twice, or a lookup would never end.
     guard deferredCount < Self.capacity, known &>> dimension.word & 1 == 0 else { return isUnfit = true }
     deferred[deferredCount] = (instances, dimension)
     deferredCount &+= 1
@@ -97,7 +99,7 @@ struct RowBuilder {
     header.stepCount &+= 1
   }
 
-  /// - Returns: The row; nil if the tables have no room.
+  /// Writes the row to the cache and returns it, or returns nil if the cache is full.
   mutating func write(to tables: TransitionTables) -> Row? {
     header.edgeCount = UInt32(edges.nonzeroBitCount)
     let edgeCount = Int(header.edgeCount)
@@ -113,8 +115,8 @@ struct RowBuilder {
     return row
   }
 
-  /// Writes a row without edges for one source. Its pattern would seldom recur, so it is not shared, and its changes
-  /// get no classes.
+  /// Writes a temporary row for the uncached actions of one source state. The row has no edges. Its pattern would
+  /// seldom recur, so the pattern is not shared and its changes are not classified.
   ///
   /// - Parameter used: The number of words occupied by direct rows that are still needed.
   mutating func writeDirect(to tables: TransitionTables, used: inout Int) -> Row? {
@@ -123,7 +125,7 @@ struct RowBuilder {
     let stepBytes = Int(header.stepCount) &* MemoryLayout<ce_step>.size
     let words = tallyWords &+ patternWords &+ stepBytes / 8
     if used &+ words > directMemory.count {
-      // The earlier rows of the batch stay where they are.
+      // Allocate a larger block. The batch's earlier rows stay valid in the old block.
       let size = max(Self.chunk, (2 * (used + words) + 7) & -8)
       guard let first = tables.allocate(words: size) else { return nil }
       directMemory = first..<first + size

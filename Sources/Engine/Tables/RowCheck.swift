@@ -24,7 +24,7 @@ struct RowCheck {
 
   private func requireInUse(_ address: UnsafeRawPointer) {
     let offset = (address - UnsafeRawPointer(tables.rows)) / 8
-    EngineBug.require(offset >= CE_FIRST_EDGE && offset < usedWords, "a row lies in unused memory")
+    EngineBug.require(offset >= CE_FIRST_EDGE && offset < usedWords, "a cache row is outside the allocated memory")
   }
 
   private func instances(ofEdge edge: Int) -> InstanceList {
@@ -40,9 +40,9 @@ struct RowCheck {
       let list = instances(ofEdge: row.body + number)
       let dimension = (list.known & ~known).trailingZeroBitCount
       EngineBug.require(edge.number == number, "the edges of a row are out of order")
-      EngineBug.require(dimension < tables.partCount + tables.usedProjectionCount, "an edge adds no dimension in use")
-      EngineBug.require(list.known == known | 1 << dimension, "an edge changes other dimensions")
-      EngineBug.require(edge.position == tables.position(of: dimension), "an edge reads another dimension")
+      EngineBug.require(dimension < tables.partCount + tables.usedProjectionCount, "an edge has an unknown dimension")
+      EngineBug.require(list.known == known | 1 << dimension, "an edge has the wrong known dimensions")
+      EngineBug.require(edge.position == tables.position(of: dimension), "an edge reads the wrong dimension")
       EngineBug.require(
         !list.isEmpty && list.allSatisfy { $0.action < code.actions.count }, "an edge lists no instances of actions")
     }
@@ -60,7 +60,7 @@ struct RowCheck {
       EngineBug.require(step.action == outcome.action && step.change.count > 0, "a step does not belong to its outcome")
       stepCount += 1
     } question: {
-      EngineBug.require($0.predicate < code.predicates.count, "a question has no predicate")
+      EngineBug.require($0.predicate < code.predicates.count, "a cache row refers to an unknown predicate")
     }
     let header = tables.pattern(of: row).header
     EngineBug.require(

@@ -2,7 +2,8 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Runs the specification whenever a descent misses in the transition cache. Each thread has its own filler.
+/// Runs the specification whenever a lookup (a *descent* of the decision tree) misses in the transition cache. Each
+/// thread has its own filler.
 ///
 /// A row belongs to an edge and to a value of that edge's dimension. The row knows the dimensions on its path from the
 /// first edge, and runs the instances that the edge lists. An instance that touches nothing else behaves the same in
@@ -13,16 +14,16 @@ struct RowFiller {
     case fill(tag: RowTag)
     case evaluate(predicate: Int, outcome: UInt32)
     case mayStop
-    /// Evaluates the direct properties in the successor of a step.
+    /// Evaluates the uncached properties in the successor of a step.
     case evaluateDirectly(step: Int)
-    /// Evaluates the direct properties for all outcomes that the descent has listed.
+    /// Evaluates the uncached properties for all outcomes that the cache lookup has listed.
     case evaluateListed
   }
 
   var tracer: Tracer
   private(set) var hasFailed = false
   private(set) var filledRows = 0
-  /// Successors in the last descent that violate an invariant or reach a goal.
+  /// The successors from the last cache lookup that violate an invariant or reach a goal.
   private(set) var findings: [(property: Int, state: [UInt64])] = []
   /// For each predicate, how often its answer was not cached.
   let evaluations = UnsafeMutableBufferPointer<Int>.copy(of: Array(repeating: 0, count: Int(CE_MOST_DIMENSIONS)))
@@ -82,7 +83,7 @@ struct RowFiller {
     memory.deallocate()
   }
 
-  // MARK: Calls from the descent
+  // MARK: Callbacks from the cache lookup
 
   static func connect(_ filler: UnsafeMutablePointer<RowFiller>, to descent: UnsafeMutablePointer<ce_descent>) {
     descent.pointee.context = UnsafeMutableRawPointer(filler)
@@ -108,7 +109,9 @@ struct RowFiller {
     }
   }
 
-  /// - Parameter isExploring: Whether the tables can be maintained afterwards.
+  /// Resets the filler before a cache lookup.
+  ///
+  /// - Parameter isExploring: Whether the caller can run the cache's maintenance afterwards.
   mutating func beginDescent(isExploring: Bool) {
     self.isExploring = isExploring
     descent.pointee.needsChange = false
@@ -137,7 +140,7 @@ struct RowFiller {
     if ce_trace_is_incomplete(), let list = ce_unlisted_element(&element) {
       filler.pointee.numbers.note(unknown: element, of: list.pointee)
     } else if ce_trace_is_in_scan() {
-      // The replacement cache will not split lists, so it may be able to trace this code.
+      // Abandon this cache. Its replacement will not split lists, so it may be able to trace this code.
       filler.pointee.tables.giveUp()
     } else if ce_trace_is_incomplete() {
       filler.pointee.wish(.untraced(function: filler.pointee.tracer.running))
@@ -221,8 +224,8 @@ struct RowFiller {
     // Give up if the projection already has these fields, because the same request would be repeated forever.
     if wanted.isSubset(of: tables.projections[predicate]) { tables.giveUp() }
     wish(.predicate(predicate, reads: wanted))
-    // Let the descent continue, so that all its requests (`wish`) are collected in one pass. This provisional answer is
-    // discarded when the requests are applied.
+    // Return a provisional answer, so that the lookup continues and collects all requested changes to the cache in one
+    // pass. The answer is discarded when those changes are applied.
     return holds || predicate > 0 ? CE_YES : CE_NO
   }
 
@@ -284,7 +287,7 @@ struct RowFiller {
     return written
   }
 
-  /// Adds all enabled instances of an action to the row, without a trace.
+  /// Runs an action without instrumentation, and adds all its enabled instances to the row.
   private mutating func runDirectly(_ action: Int, _ tables: TransitionTables) -> Bool {
     var first = 0
     while first >= 0 && !row.isUnfit {
@@ -298,7 +301,8 @@ struct RowFiller {
     return true
   }
 
-  /// Adds instances to the row, either as outcomes or on its edges.
+  /// Runs action instances. Those that depend only on the `known` dimensions become outcomes of the row, and the others
+  /// are deferred to child rows.
   private mutating func run(_ instances: Instances, _ known: UInt64, _ tables: TransitionTables) -> Bool {
     let action = instances.action
     let limit = instances.isOpen ? Int.max : instances.first &+ 1
@@ -315,7 +319,8 @@ struct RowFiller {
         return true
       }
       if let ordinal = run.ordinal {
-        // A projection may cover what is written, but computing the change needs the number of the whole part.
+        // The row must know the whole value of every part that the step changes, even if a known projection includes
+        // the written bytes.
         let changed = changedDimensions
         let unknownParts = changed & ~known & (1 << partCount &- 1)
         if unknownParts != 0 {
@@ -345,9 +350,9 @@ struct RowFiller {
     return (first..<count).allSatisfy { run(Instances(action: action, first: $0), known, tables) }
   }
 
-  /// Chooses the next dimension for an instance. This is usually the part of the atom that it touched. However, an
-  /// instance that reads one field of several identities gets a projection of that field, because the same combination
-  /// of their parts seldom recurs.
+  /// Chooses the dimension on which the decision tree branches next for an action instance. This is usually the part of
+  /// the state that the instance accessed. But an instance that reads one field of several identities gets a projection
+  /// of that field, because the same combination of whole parts seldom recurs.
   private mutating func dimension(for atom: Int, of instance: Instances, _ run: Tracer.Run, _ known: UInt64) -> Int {
     let part = atoms[atom].part
     let field = atoms[atom].field

@@ -1,7 +1,7 @@
 package import CDistCheckEngine
 import DistCheckRuntime
 
-// Typed access to the words of the tables. `tables.h` draws their layout.
+// Typed access to the raw memory of the transition cache. `tables.h` has a diagram of the layout.
 
 /// A row's entry in the index, which consists of two offsets into the array of words.
 struct Row {
@@ -17,7 +17,7 @@ extension Row {
 /// The key of a row in the index: an edge, and the value of that edge's dimension.
 struct RowTag {
   let word: UInt64
-  /// The offset of the edge's word in a body.
+  /// The offset of the word that represents the edge in the body of its parent row.
   var edge: Int { Int(word >> CE_KEY_BITS) }
   /// Whether this tag identifies a pattern instead of a row. Patterns are indexed by their hashes under the reserved
   /// edge 1.
@@ -40,7 +40,7 @@ extension Instances {
   init(action: Int, first: Int, isOpen: Bool = false) { word = first.word | action.word << 32 | (isOpen ? 1 << 48 : 0) }
 }
 
-/// The instances that an edge passes on to its rows.
+/// The action instances that a cache row defers to the child rows along one edge.
 struct InstanceList: RandomAccessCollection {
   let words: UnsafeMutablePointer<UInt64>
   /// A bit for each dimension whose value is fixed in the rows of this edge.
@@ -62,7 +62,7 @@ struct InstanceList: RandomAccessCollection {
   }
 }
 
-/// The words that similar rows share.
+/// The part of a cache row that is stored only once, and shared by similar rows.
 struct RowPattern {
   let words: UnsafeMutableRawPointer
   var header: ce_pattern { words.load(as: ce_pattern.self) }
@@ -85,7 +85,8 @@ struct RowPattern {
     }
   }
 
-  /// Adds the outcomes of a new pattern, and their questions, to its tallies.
+  /// Fills in the summary (the tallies) of a new pattern: the number of steps of each action, and the classes of their
+  /// changes.
   func tallyOutcomes(by classify: (ce_question) -> Int) {
     visit(outcome: { tally(action: Int($0.action)) }, question: { tally(class: classify($0), of: $0.predicate) })
   }

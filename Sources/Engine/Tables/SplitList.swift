@@ -13,7 +13,7 @@ struct SplitList {
   typealias Elements = [Int: Set<UInt64>]
 
   var split: ce_split
-  /// The offset of the total to which each element adds.
+  /// For each element, the offset of the byte that holds the total count for the element's owner.
   let totals: UnsafeMutableBufferPointer<Int>
 
   static func admits(_ list: Layout.List, size: Int, at address: UnsafeRawPointer) -> Bool {
@@ -36,7 +36,7 @@ struct SplitList {
     split.elements?.deallocate()
   }
 
-  /// Writes the list that the counts describe.
+  /// Rebuilds the list in a state from its element counts.
   func compose(in state: UnsafeMutableRawPointer) {
     let bytes = state.assumingMemoryBound(to: UInt8.self)
     let list = state + split.offset

@@ -5,21 +5,22 @@ import DistCheckSymmetry
 /// Tests the facts that the transition cache relies on, by comparing single states with the compiled code. Each thread
 /// has its own comparison.
 package final class TableComparison {
-  /// The raw value names the fact in a report.
+  /// An assumption of the transition cache. Reports use the raw value to name an assumption that has failed.
   package enum Fact: String {
     /// The counts of a split list describe that list completely.
     case splitLists = "the elements of a set"
-    /// The image of a state consists of the images of its parts, and all images have one representative.
+    /// Permuting a state is the same as permuting each of its parts, and all symmetric states have the same
+    /// representative.
     case images = "the images of a state under symmetry"
     /// An instance behaves the same in all states that agree on the dimensions of its row. Counters are renumbered part
     /// by part.
     case steps = "the steps of a state"
-    /// A state's tallies give the number of its steps for each action.
+    /// The cached counts equal the number of steps that each action has in the state.
     case counts = "the number of enabled instances"
     /// A projection's key and a class together identify one change, and the tallies of a state contain the classes of
     /// all its steps.
     case classes = "how a step changes what a property reads"
-    /// The key of a projection determines the value of its property.
+    /// A property has the same value in all states with the same key for its projection (the bytes that it reads).
     case answers = "the value of a property"
   }
 
@@ -141,7 +142,7 @@ package final class TableComparison {
 
   // MARK: Steps
 
-  /// Compares the steps with the listed outcomes, which the liveness check follows.
+  /// Compares the compiled code's steps with the outcomes that the cache lists for the liveness check.
   private func match(_ steps: [Step], _ listed: [ce_listed]) -> Bool {
     let outcomes = listed.map { (listed: $0, instance: descent.pointee.outcome(at: $0.outcome)) }
       .sorted { ($0.instance.action, $0.instance.ordinal) < ($1.instance.action, $1.instance.ordinal) }
@@ -152,7 +153,7 @@ package final class TableComparison {
     }
   }
 
-  /// Compares the steps with the successors of the descent, which the search stores.
+  /// Compares the compiled code's steps with the successors that the cache has returned to the search.
   private func match(_ steps: inout [Step], withSuccessorsOf source: Int) -> Bool {
     var found = (0..<descent.pointee.stepCount).filter { descent.pointee.source(ofStep: $0) == source }.map { step in
       var packed = [UInt64](repeating: 0, count: packing.width)

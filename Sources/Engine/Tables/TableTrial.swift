@@ -16,7 +16,7 @@ package final class TableTrial {
 
   package let thresholds: TableThresholds
   private let clock: () -> Duration
-  /// The processor time that the cache is always allowed to lose.
+  /// The extra processor time that the cache may always cost, compared with a search without it.
   private let grace: Duration
   private var isBegun = false
   /// The search time after which the cache is tried again. It is zero for the first attempt.
@@ -80,7 +80,7 @@ package final class TableTrial {
     if thresholds.use == .auto && time > min(interval, .seconds(300)) / 2 { isTooCostly = true }
   }
 
-  /// Whether the parts have so many values that few rows would be used twice.
+  /// Whether the parts of the state have so many distinct values that few cache entries would be reused.
   package func areTooMany(values: Int, states: Int) -> Bool {
     thresholds.use == .auto && values * values > 1000 * states
   }
@@ -90,8 +90,8 @@ package final class TableTrial {
     thresholds.use == .auto && spent.time >= plain * spent.work ? max(grace, spent.time) / 4 : nil
   }
 
-  /// Returns whether the cache has lost too much time. It is slowest at first, when every row is new, so it may lose
-  /// some time. The fewer lookups miss, the more it may lose.
+  /// Whether the cache has slowed the search down too much. Some slowdown is tolerated, because an empty cache is slow
+  /// at first. The lower the miss rate, the more is tolerated.
   package func isLost(work: Int, lookups: Int, rows: Int) -> Bool {
     note(work: work)
     spent.lookups = lookups
@@ -116,8 +116,8 @@ package final class TableTrial {
     return recent > recentPlain && spent.time - plain * spent.work > allowed
   }
 
-  /// Restarts the trial if `change` has removed the cause of the lost time. The first attempt is never restarted,
-  /// because a short search cannot afford to lose time twice.
+  /// Restarts the trial if `change` has removed the cause of the slowdown. The first attempt is never restarted,
+  /// because a short search cannot afford to be slowed down twice.
   package func restart(after change: () -> Bool) -> Bool {
     guard !isTooCostly, nextAttempt != .zero, change() else { return false }
     spent = Account(lookups: spent.lookups, rows: spent.rows)
@@ -125,7 +125,7 @@ package final class TableTrial {
     return true
   }
 
-  /// Ends an attempt. If the search runs much longer, it can afford another attempt with more patience.
+  /// Ends an attempt to use the cache. If the search runs much longer, it tries again and tolerates a longer slowdown.
   package func end(work: Int, lookups: Int, rows: Int) {
     isBegun = false
     nextAttempt = max(lateAttempt, plain * work * 16)

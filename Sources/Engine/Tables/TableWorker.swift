@@ -13,7 +13,7 @@ package final class TableWorker {
     case done
     /// The source states must be tried again after the tables have been maintained.
     case needsMaintenance
-    /// The compiled code has to explore the sources.
+    /// The cache cannot handle these source states, so the compiled specification has to explore them.
     case needsCode
   }
 
@@ -153,7 +153,8 @@ package final class TableWorker {
 
   // MARK: Successors
 
-  /// Makes short numbered states the sources of `descent`, and returns the bitwise OR of the states.
+  /// Loads numbered states of one word each as the sources of the next cache lookup. Returns the bitwise OR of the
+  /// states.
   package func load(_ states: UnsafePointer<UInt64>, count: Int) -> UInt64 {
     descent.pointee.sourceCount = count
     let sources = descent.pointee.sources!
@@ -168,7 +169,8 @@ package final class TableWorker {
     occasions.states += descent.pointee.sourceCount + descent.pointee.outsideCount
     sourceCount += descent.pointee.sourceCount
     occasions.steps += descent.pointee.outcomeCount
-    // The answers are invalid if a projection lacks an atom that its predicate reads, or has run out of bits.
+    // Cached predicate results are invalid if a projection lacks bytes that its predicate reads, or if its key has run
+    // out of bits.
     if descent.pointee.isMisjudged && !descent.pointee.needsChange && !tables.isOutdated {
       tables.numberAllSuccessors()
     }
@@ -178,7 +180,7 @@ package final class TableWorker {
   /// Evaluates the properties whose answers are not cached.
   package func checkDirectly() -> Outcome { outcome(RowFiller.evaluateDirectly(filler)) }
 
-  /// Evaluates `mayStop` in a source of the last descent. An evaluation error counts as false.
+  /// Evaluates `mayStop` in a source state of the last cache lookup. An evaluation error counts as false.
   package func mayStop(in source: Int) -> Bool { descent.pointee.mayStop(descent.pointee.context, source) }
 
   /// Calls the body with each source state of the last `explore` that has enabled steps, all of which are self-loops.
@@ -194,7 +196,8 @@ package final class TableWorker {
     }
   }
 
-  /// Compares a source state of the last descent with the compiled code. That descent must have ended with `done`.
+  /// Compares the cached results for a source state of the last lookup with the compiled code. That lookup must have
+  /// returned `done`.
   package func compare(source: Int) -> TableComparison.Result { comparison.result(at: source) }
 
   /// The successors that violate an invariant or reach a goal. They are not canonicalised.
@@ -217,8 +220,8 @@ package final class TableWorker {
     return isDone ? .done : .needsCode
   }
 
-  /// Whether the tables are still valid. They can become invalid in the middle of a descent, if a projection runs out
-  /// of bits or a part gets its second value.
+  /// Whether the cache is still valid. It can become invalid during a lookup, if a projection's key runs out of bits,
+  /// or if a part of the state that was assumed to be constant changes.
   var isReliable: Bool { !tables.isGivenUp && !tables.isOutdated }
 
   private func begin(isExploring: Bool) -> Bool {
@@ -250,7 +253,7 @@ package final class TableWorker {
     return found
   }
 
-  /// The part of the specification that failed in the last descent, or was interrupted in an endless loop.
+  /// The part of the specification that failed during the last cache lookup, or was interrupted in an endless loop.
   package var failedPart: SpecificationPart? {
     filler.pointee.hasFailed ? tables.code.part(of: filler.pointee.tracer.running) : nil
   }

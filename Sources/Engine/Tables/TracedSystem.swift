@@ -28,7 +28,7 @@ final class TracedSystem {
   }
 
   let actions: UnsafeMutableBufferPointer<Action>
-  /// The constraint comes first, and the step properties last.
+  /// All predicates to evaluate, with the state constraint first and the step properties last.
   let predicates: UnsafeMutableBufferPointer<Predicate>
   let firstStepProperty: Int
   /// Keeps the contexts of the closures alive.
@@ -89,7 +89,7 @@ final class TracedSystem {
     return predicates[function - actions.count].property.map { .property($0) } ?? .constraint
   }
 
-  /// The bytes that each action changes in some states.
+  /// For each action, the offsets of the bytes that it changes in any of the given states.
   func writes(in states: [[UInt64]]) -> [Set<Int>] {
     let scan = SuccessorScan(system)
     let packing = system.packing
@@ -141,8 +141,8 @@ final class TracedSystem {
       if let isFaulty = Closure(ofInstance: plain).twin {
         twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
       } else if action.fault != .duplication || action.messageOffset == nil {
-        // A program's receiving step needs no instrumented `isFaulty`, which reads only the transport, as the action
-        // itself does.
+        // Give up, since `isFaulty` cannot be traced. A program's receiving step is exempt: its `isFaulty` reads only
+        // the transport, which the action reads anyway.
         return nil
       }
     }

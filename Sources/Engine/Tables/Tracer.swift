@@ -13,7 +13,7 @@ struct Tracer {
     var ordinal: Int?
     /// The next enabled instance; -1 if there is none.
     var next: Int
-    /// The first atom outside the known dimensions that was touched.
+    /// The first group of bytes (`Partition.Atom`) that the code accessed outside the known dimensions, if any.
     var unknownAtom: Int?
   }
 
@@ -124,7 +124,7 @@ struct Tracer {
     return taints == 0 ? nil : Int(taints &>> (taints.trailingZeroBitCount & 56) & 255) &- 1
   }
 
-  /// The elements of split lists that the last action has asked for.
+  /// The atoms of the split-list elements that the last action looked up.
   var askedAtoms: [Int] {
     let (a, b, c, d) = trace.pointee.askedAtoms
     return [a, b, c, d].enumerated().flatMap { word, bits in bits.bits.map { 64 * word + $0 } }
@@ -149,13 +149,14 @@ struct Tracer {
     return Run(ordinal: room == 0 ? Int(ordinal) : nil, next: next, unknownAtom: takeAtom())
   }
 
-  /// Counts the instances of an action in the source, without a trace.
+  /// Counts the instances of an action in the source state, using uninstrumented code.
   mutating func instanceCount(of action: Int) -> Int {
     running = action
     return Int(truncatingIfNeeded: evaluating { actions[action].instanceCount.call(UnsafeRawPointer(source).word) })
   }
 
-  /// Evaluates a predicate in the successor, or for the step to it.
+  /// Evaluates a predicate in the successor state or, if `isStep` is true, on the step from the source to the
+  /// successor.
   mutating func evaluate(_ predicate: Int, isStep: Bool, isTraced: Bool = true) -> (holds: Bool, unknownAtom: Int?) {
     running = actions.count &+ predicate
     let function = isTraced ? predicates[predicate].holds.twin : predicates[predicate].holds.plain

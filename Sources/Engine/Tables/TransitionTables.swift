@@ -16,9 +16,9 @@ import Synchronization
 package final class TransitionTables {
   /// A change to the tables that a worker requests, to be made at the next maintenance.
   enum Wish: Hashable {
-    /// The projection of a predicate lacks these atoms.
+    /// A predicate has read these atoms (groups of bytes), so they must be added to its projection.
     case predicate(Int, reads: Set<Int>)
-    /// These atoms should be in one projection.
+    /// Action instances read these atoms (groups of bytes) together, so they should form one projection.
     case instancesRead(Set<Int>)
     case untraced(function: Int)
   }
@@ -88,8 +88,8 @@ package final class TransitionTables {
     return tables
   }
 
-  /// Creates tables to use after these have been given up. The new tables either count the elements that were
-  /// discovered in the meantime, or split no lists. Returns nil if these tables have no split list.
+  /// Creates a new cache after this one has been abandoned. The new cache either counts the list elements that were
+  /// discovered in the meantime, or splits no lists. Returns nil if this cache has no split list.
   package func replacement() -> TransitionTables? {
     guard let elements, !partition.splitLists.isEmpty else { return nil }
     let more = numbers.unknownElements.withLock { elements.merging($0) { $0.union($1) } }
@@ -183,7 +183,7 @@ package final class TransitionTables {
   package var isGivenUp: Bool {
     givesUp.load(ordering: .acquiring) || wideProjections & ~(shared.pointee.askedPredicates) != 0 || isExhausted
   }
-  /// The reason why the tables were given up.
+  /// The reason why the transition cache was abandoned.
   package var obstacle: TableObstacle { cause.withLock { $0 } ?? .noRoom }
   package var isExhausted: Bool { numbers.isExhausted.load(ordering: .acquiring) }
 
@@ -207,7 +207,7 @@ package final class TransitionTables {
 
   private var wideProjections: UInt64 { numbers.wideProjections.load(ordering: .acquiring) }
 
-  /// Whether rows or answers may be wrong until the tables are maintained.
+  /// Whether cached steps or predicate results may be wrong until `maintain` is called.
   var isOutdated: Bool {
     wideProjections != 0 || constantParts.bits.contains { numbers.parts[$0].bits.count > 0 }
       || wantsAllNumbered.load(ordering: .relaxed) != numbersAll
@@ -247,9 +247,9 @@ package final class TransitionTables {
     thresholds.mostRows == .max || rowCount.add(1, ordering: .relaxed).newValue <= thresholds.mostRows
   }
 
-  // MARK: While no worker is at work
+  // MARK: Called while all workers are idle
 
-  /// Applies the changes that workers have requested (their wishes), and makes room for more rows.
+  /// Applies the changes that workers have requested, and makes room for more rows.
   ///
   /// - Parameter mostBytes: The memory that the rows may take from now on.
   package func maintain(mostBytes: Int, _ pool: WorkerPool) {
@@ -273,7 +273,7 @@ package final class TransitionTables {
     } catch { giveUp(.noRoom) }
   }
 
-  /// Leaves the actions that cause nearly all misses to the compiled code. Returns false if there are no such actions.
+  /// Stops caching the actions that cause nearly all cache misses. Returns false if there are no such actions.
   package func dropWastefulActions() -> Bool {
     let traces = code.actions.indices.map { action in workers.reduce(0) { $0 + $1.filler.pointee.traceCounts[action] } }
     let wasteful = DirectCode.wastefulActions(traces: traces, sources: workers.reduce(0) { $0 + $1.sourceCount })
@@ -364,7 +364,8 @@ package final class TransitionTables {
     for worker in workers { worker.forgetAnswers() }
   }
 
-  /// Removes all rows. Only the first edge and the direct edge remain, and each action belongs to one of them.
+  /// Removes all cached rows. Only the two root edges remain: one for the cached actions, and one for those that bypass
+  /// the cache.
   private func clear() {
     generation += 1
     numbersAll = wantsAllNumbered.load(ordering: .relaxed)
@@ -393,7 +394,7 @@ package final class TransitionTables {
 
   private func enlargeIndex(_ pool: WorkerPool) throws(OutOfMemory) {
     var slots = indexSlots
-    // Moving the entries takes time, so a small index grows fast.
+    // Rehashing takes time, so a small index grows by a larger factor.
     while slots < (slots < 1 << 17 ? 6 : 4) * entryCount.load(ordering: .relaxed) { slots *= 2 }
     guard let larger = PagedMemory(byteCount: slots * MemoryLayout<ce_slot>.size) else { throw OutOfMemory() }
 

@@ -26,7 +26,7 @@ package struct CacheEntry {
     (1...13).contains(name.utf8.count) && name.utf8.allSatisfy { (48...57).contains($0) || (97...122).contains($0) }
   }
 
-  // MARK: In use
+  // MARK: Using an entry
 
   /// A program that is in use. No distcheck process removes the program while its lease exists.
   struct Lease: Sendable {
@@ -93,7 +93,7 @@ package struct CacheEntry {
     return (try? handle.readToEnd()).flatMap { String(validating: $0, as: UTF8.self) }
   }
 
-  // MARK: What is known of the program
+  // MARK: Cached model descriptions
 
   /// The program's models, if they were cached by an earlier run.
   package static func models(of program: URL) -> [Event.ModelDescription]? {

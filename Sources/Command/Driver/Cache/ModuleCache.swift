@@ -26,7 +26,7 @@ enum ModuleCache {
     var status = stat()
     while lstat(existing, &status) != 0 && !parts.isEmpty { parts.removeLast() }
 
-    // The slash makes the call fail for anything but a folder.
+    // The trailing slash makes `access` fail unless the path is a folder.
     return access("\(existing)/", W_OK | X_OK) == 0
   }
 }

@@ -28,9 +28,9 @@ private struct ELFFile {
   private static let magic: [UInt8] = [0x7F, 0x45, 0x4C, 0x46, 2, 1]
   private static let sectionHeaderSize: Int = 64
   private static let dynamicEntrySize: Int = 16
-  /// `SHT_DYNAMIC`.
+  /// The ELF section type `SHT_DYNAMIC`, which holds the information for dynamic linking.
   private static let dynamicSection: Int = 6
-  /// `DT_RPATH` and `DT_RUNPATH`.
+  /// The ELF tags `DT_RPATH` and `DT_RUNPATH`, whose entries give the search path for shared libraries.
   private static let searchPathTags: [Int] = [15, 29]
 
   private struct Section {

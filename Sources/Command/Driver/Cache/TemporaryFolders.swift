@@ -57,7 +57,7 @@ package enum PrivateFolder {
     return file
   }
 
-  /// Called before the command exits.
+  /// Removes all private temporary folders. It is called before the command exits.
   package static func removeAll() {
     made.withLock { made in
       for folder in made { try? FileManager.default.removeItem(at: folder) }

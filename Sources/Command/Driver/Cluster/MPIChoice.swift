@@ -6,7 +6,7 @@ import Foundation
 /// The MPI implementation on this machine, as a library that `MPILibrary` can load.
 package struct MPIChoice: Sendable {
   package var library: String
-  /// The compiler that has built the shim; nil for a library with the standard ABI.
+  /// The `mpicc` that built the adapter library (`shim.c`). Nil if the MPI has the standard ABI, and needs no adapter.
   package var compiler: String?
 
   private static let standardName = Platform.standardMPILibrary

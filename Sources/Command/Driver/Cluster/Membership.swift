@@ -12,7 +12,7 @@ package enum Membership {
   package enum Stage {
     /// The other ranks are waiting for this rank to join them.
     case awaited
-    /// Rank 0 knows everything that this rank could report.
+    /// The other ranks already know the result or the error, so this rank has nothing to add.
     case represented
     /// This rank can no longer reach the others.
     case cutOff
@@ -23,7 +23,7 @@ package enum Membership {
   /// Whether this process is rank 0, or is not part of a cluster.
   nonisolated(unsafe) package static var isFirst = true { didSet { Terminal.isMuted = !isFirst } }
 
-  /// Must be called before anything is printed.
+  /// Sets this process up as a rank of a distributed search. Call it before anything is printed.
   package static func begin() {
     // Open MPI gives each rank a terminal, even if the launcher's own output is redirected.
     if Launch.current.size != nil { setenv("NO_COLOR", "1", 1) }

@@ -10,7 +10,7 @@ package enum Optimization: String, CaseIterable, Sendable {
   case always
   case never
 
-  /// The default, for a command line without the option.
+  /// The setting from `DISTCHECK_OPTIMIZE`, which applies when the command line has no `--optimize` option.
   package static func fromEnvironment() throws(CommandError) -> Optimization {
     guard let text = ProcessInfo.processInfo.environment["DISTCHECK_OPTIMIZE"], !text.isEmpty else { return .auto }
     guard let optimization = Optimization(rawValue: text) else {
@@ -27,7 +27,7 @@ package struct Build: Hashable, Sendable {
     case unoptimized
     /// The LLVM IR of the optimised program, before LLVM optimises it. No program is produced.
     case ir
-    /// Optimised by Swift alone, which takes less time, for the large source that `distcheck mutate` writes.
+    /// A build of the large source that `distcheck mutate` writes. To save time, only Swift's own optimiser runs.
     case mutated
     /// A shared library with the type for `distcheck history --object`. No program is produced.
     case object

@@ -9,8 +9,8 @@
 /// the context, the forwarder is changed to name them directly instead of loading them. Unrecognised code is left
 /// unchanged.
 struct ClosureInlining {
-  /// The functions in the context of each forwarder, by field. The entry is empty if more than one place uses the
-  /// forwarder.
+  /// For each closure forwarder, the function that is stored in each field of the closure's context. The entry is empty
+  /// if more than one place uses the forwarder.
   private var captured: [Substring: [Substring: Substring]] = [:]
 
   /// - Parameter text: The IR as Swift emits it, with `optnone` on the functions that LLVM should not optimise.
@@ -122,7 +122,7 @@ struct ClosureInlining {
   }
 }
 
-/// Addresses at which a function reads functions from a context, or writes them there.
+/// Tracks the addresses in a closure context from which function pointers are loaded, or at which they are stored.
 private struct FunctionPlaces {
   struct Place {
     var context: Substring

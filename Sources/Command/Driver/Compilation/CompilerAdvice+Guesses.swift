@@ -1,6 +1,7 @@
 // Advice for plausible but wrong guesses at the library's API.
 extension CompilerAdvice {
-  /// The compiler's message for such code varies with the code around it, so this advice mostly relies on the source.
+  /// Returns advice if the code uses an API that the library does not have. The compiler's message for such code
+  /// varies, so the advice is mostly based on the source.
   static func adviceForGuess(_ error: CompilerMessage) -> Advice? {
     let checks: [(CompilerMessage) -> Advice?] = [
       returnInList, guessedName, missingName, leadsToLabel, fairnessAsMethod, processesAsCollection, handlerWithoutCase,
@@ -18,7 +19,8 @@ extension CompilerAdvice {
       error.code.braces(around: keyword) == error.braces, let list = error.list
     else { return nil }
 
-    // Without `return`, the code after an early exit would add to the list.
+    // If the list has an early `return`, do not advise removing the keyword: the code after it would then add entries
+    // too.
     let hasEarlyExit =
       error.code.list(openedAt: error.braces[0]) == nil
       || (error.braces[0]..<keyword).contains {
@@ -42,7 +44,7 @@ extension CompilerAdvice {
 
     switch (error.isInProgram ? "program" : error.list, name) {
     case ("program", "Step"), ("program", "Atomic"), ("program", "Do"), ("program", "Label"):
-      return Advice("a step of a role is a Line; replace every \(name) in the role: Line(\"name\") { s, me in … }")
+      return Advice("a role uses Line for its steps; replace every \(name) in it with Line(\"name\") { s, me in … }")
     case ("program", "Wait"), ("program", "WaitUntil"), ("program", "When"):
       return Advice("instead of \(name), write Await(\"name\") { s, me in condition }")
     case ("program", "Send"):

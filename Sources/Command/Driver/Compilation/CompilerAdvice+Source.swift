@@ -33,7 +33,7 @@ extension CompilerAdvice {
     ]
   }
 
-  // MARK: Changes
+  // MARK: Mutating the state
 
   private static func changeOfParameter(_ error: CompilerMessage) -> Advice? {
     guard let name = error.text.firstMatch(of: /'(\w+)' is a 'let' constant/).map({ String($0.1) }) else { return nil }
@@ -47,7 +47,7 @@ extension CompilerAdvice {
     guard let signature = error.signature, !["constraint", "mayStop"].contains(code[signature.lowerBound]),
       let parameter = signature.first(where: { code[$0] == name && code[$0 + 1] == ":" && code[$0 + 2] == "State" })
     else { return nil }
-    return Advice("a function that changes the state takes \(name): inout State, and is called with &s", at: parameter)
+    return Advice("to change the state in this function, declare \(name): inout State, and pass &s", at: parameter)
   }
 
   private static func changeOfConstant(_ error: CompilerMessage) -> Advice? {
@@ -124,7 +124,8 @@ extension CompilerAdvice {
   }
 
   private static func missingEffect(_ error: CompilerMessage) -> Advice? {
-    // LeadsTo has a then: closure too.
+    // Find the call that lacks its `then:` closure. For `LeadsTo` that closure is not an effect, so the advice does not
+    // apply.
     let call = (0...error.index).last { ["Action", "On", "Line", "Receive", "LeadsTo"].contains(error.code[$0]) }
     guard let call, error.code[call] != "LeadsTo" else { return nil }
     return Advice(needsEffect, at: call)
@@ -138,7 +139,7 @@ extension CompilerAdvice {
     }
 
     if error.callee == "Action", error.isInProgram {
-      return Advice("a step of a role is a Line; replace every Action in the role: Line(\"name\") { s, me in … }")
+      return Advice("a role uses Line for its steps; replace every Action in it with Line(\"name\") { s, me in … }")
     }
 
     guard error.callee == "Action" else { return nil }
@@ -186,7 +187,7 @@ extension CompilerAdvice {
       guard ["Int", "Bool", "String"].contains(subject) else {
         return conformance(of: subject, to: "NetworkMessage", error)
       }
-      return Advice("a network carries your own message type: enum Message: NetworkMessage { case value(\(subject)) }")
+      return Advice("declare a message type for the network: enum Message: NetworkMessage { case value(\(subject)) }")
     case "Variables", "ValueVariables":
       guard let declared else { return conformance(of: subject, to: "Variables", error) }
       return missingDefault(in: declared, error.code)

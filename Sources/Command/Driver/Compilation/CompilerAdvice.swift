@@ -38,8 +38,9 @@ enum CompilerAdvice {
       chooses or receives
       """,
       /this statement is not part of a program/:
-        "a statement must be inside a Role, and outside any line's closure; a function with several statements returns "
-        + "Steps(\"name\", of: \\State.field) { … } as Steps, or Procedure(\"name\") { … } as a Statement",
+        "a statement must be inside a Role, and outside any line's closure; to return several statements "
+        + "from a function, wrap them in Steps(\"name\", of: \\State.field) { … } (return type Steps) "
+        + "or in Procedure(\"name\") { … } (return type Statement)",
       /to expected argument type 'Statement</:
         """
       a program consists of statements: put code into Line("…") { s, me in … }, and put Action and Serve outside the \
@@ -59,7 +60,7 @@ enum CompilerAdvice {
       the shared state
       """,
       /to expected argument type 'WritableKeyPath<.*Processes</:
-        "a role names the field of the state that holds its processes: Role(\\.writer) { … }",
+        "Role takes a key path to the field of the state that holds its processes: Role(\\.writer) { … }",
       /overlapping accesses to 's'/:
         "s is used here while a part of it is being changed; copy the value that you need first: let value = s.field",
       /cannot convert value of type '(?:Int|Double|Bounded<.*>)' to .* type 'Fraction'/:

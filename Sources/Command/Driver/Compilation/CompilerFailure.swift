@@ -11,7 +11,7 @@ struct CompilerFailure {
   init?(_ output: String, _ status: SystemProcess.Termination) {
     guard status != .exited(0), !output.contains(/:\d+:\d+: error:/) else { return nil }
     self.output = output
-    // The driver outlives the frontend, and reports the signal that killed it.
+    // If the Swift frontend crashes, the compiler driver prints the number of the signal.
     if let signal = output.firstMatch(of: /failed due to signal (\d+)/)?.output.1 {
       cause = "signal \(signal)"
       return

@@ -6,7 +6,7 @@ import Synchronization
 package enum CompilerStage: String, CaseIterable, Sendable {
   /// Swift's optimiser, without the passes that are known to miscompile specifications.
   case optimization
-  /// `ClosureInlining` and `CopyRemoval`.
+  /// Our own passes over the LLVM IR: `ClosureInlining` and `CopyRemoval`.
   case inlining
   /// The instrumented copies of functions that `TracedModule` makes.
   case tracing
@@ -40,7 +40,7 @@ package struct CompilerTrial: Sendable {
   /// The target triple on which all tests have passed. The same compiler generates different code for other processors.
   package static let testedTarget: String = "x86_64-unknown-linux-gnu"
 
-  /// The environment variable that names the stages to leave out. Setting it replaces the trial.
+  /// The environment variable that lists the compilation stages to turn off. If it is set, the compiler is not tested.
   private static let variable: String = "DISTCHECK_WITHOUT_STAGES"
   static let given: Set<CompilerStage>? = ProcessInfo.processInfo.environment[variable].map(stages)
   private static let isRunning: Atomic<Bool> = Atomic(false)
@@ -80,7 +80,7 @@ package struct CompilerTrial: Sendable {
       throw CommandError(.usage, "\(Self.variable): \"\(name)\" is not one of \(Self.text(CompilerStage.allCases))")
     }
 
-    // Several builds can begin at once, and each of them can be cancelled.
+    // Only one build at a time may test the compiler. The others poll, so that they can be cancelled while they wait.
     while Self.isRunning.exchange(true, ordering: .acquiring) { try await Task.sleep(for: .milliseconds(20)) }
     defer { Self.isRunning.store(false, ordering: .releasing) }
     if omittedStages == nil { remember(await isTested ? [] : try await failingStages()) }
@@ -110,7 +110,8 @@ package struct CompilerTrial: Sendable {
 
   /// - Throws: If the model fails even without any of the stages.
   package func failingStages() async throws -> Set<CompilerStage> {
-    // The key in the comment keeps the cache from returning a program that other tools built.
+    // Put this toolchain's key into a comment in the source, so that the cache cannot return a program from another
+    // toolchain.
     let file = try PrivateFolder.write("// \(memo?.key ?? "")\n\(Self.model)", to: "trial.swift")
 
     var failing: [CompilerStage] = []
@@ -155,7 +156,7 @@ package struct CompilerTrial: Sendable {
     let isTestedVersion = version.map(Self.testedVersions.contains) ?? false
     let advice = isTestedVersion ? "" : "; try \(Self.testedVersions[0]), with which distcheck is tested"
     return CommandError(
-      .internalError, "a small model cannot be checked with \(toolchain.compiler.path)\(cause)\(advice)")
+      .internalError, "the built-in test model cannot be checked with \(toolchain.compiler.path)\(cause)\(advice)")
   }
 
   /// The specification that the trial checks. Each node has five states, with one step from each. A known bug in

@@ -90,12 +90,17 @@ struct CopyRemoval {
     return again.withoutCopies()
   }
 
-  /// - Parameter isAnywhere: Whether any source is allowed, rather than only a fixed part of a constant.
+  /// Removes those of the local variables that only hold a copy.
+  ///
+  /// - Parameter isAnywhere: Whether the copy may come from any memory, and not only from a fixed offset in a read-only
+  ///   argument.
   private mutating func removeCopies(among variables: [Int], isAnywhere: Bool) -> Bool {
     variables.count { lines[$0].hasSyntax(" = alloca ") && removeCopy(at: $0, isAnywhere: isAnywhere) } > 0
   }
 
-  /// - Parameter number: The line of a local variable.
+  /// Tries to remove a local variable that only holds a copy.
+  ///
+  /// - Parameter number: The number of the IR line that allocates the variable.
   private mutating func removeCopy(at number: Int, isAnywhere: Bool) -> Bool {
     let variable = LLVMIR.names(in: lines[number])[0]
     guard !stale.contains(variable) else { return false }
@@ -215,8 +220,8 @@ struct CopyRemoval {
     return (steps, root)
   }
 
-  /// Makes a line read the source. Its addresses are computed again, because LLVM hoists a variable's addresses above
-  /// the copy.
+  /// Rewrites a line to read the original memory instead of the copy. The addresses are computed again, because LLVM
+  /// hoists a variable's address computations above the copy.
   ///
   /// - Parameter pointers: The variable, and then the addresses within it.
   private mutating func redirect(_ reader: Int, from pointers: [Substring], to source: Source) {
@@ -259,7 +264,7 @@ struct CopyRemoval {
   /// The memory that a copy reads from, as a base pointer and an offset.
   private struct Source: Equatable {
     var root: Substring
-    /// The root, or an address at a non-constant offset from the root.
+    /// The pointer that the offset is relative to: the root pointer, or an address at a non-constant offset from it.
     var base: Substring
     var offset: Int
     var size: Int

@@ -13,7 +13,8 @@ struct Dialect: OptionSet, Sendable {
   /// `BitwiseCopyable` imposes no requirement where the file itself names it. This is needed if a state declares the
   /// conformance but contains an array, or if generic code infers the conformance from the library's containers.
   static let noBitwiseCopyable: Dialect = Dialect(rawValue: 4)
-  /// `for (key, value) in map` works. The library cannot declare this conformance, because released files have their own.
+  /// Makes `for (key, value) in map` compile. The library cannot conform `Map` to `Sequence`, because specifications
+  /// written for earlier releases declare that conformance themselves.
   static let mapsAsSequences: Dialect = Dialect(rawValue: 8)
   /// An extension of `Map` or a similar type can put its values into a `Queue`, which needs the real `BitwiseCopyable`.
   static let releasedConstraints: Dialect = Dialect(rawValue: 16)
@@ -25,7 +26,7 @@ struct Dialect: OptionSet, Sendable {
 
   /// The dialect to add after the compiler has failed with this output, or nil if none would help.
   func remedy(for output: String) -> Dialect? {
-    // This dialect is the last resort.
+    // `releasedConstraints` is tried last, so there is nothing left to try after it has failed.
     if contains(.releasedConstraints) { return nil }
 
     // The patterns include quotation marks, so that they match the compiler's messages and not the source lines that it
@@ -103,7 +104,7 @@ struct Dialect: OptionSet, Sendable {
 
   static func earlierOperatorsNotice(for file: SpecificationFile) -> String {
     """
-    \(file.path): compiled with the earlier operators, with which a Bounded plus or minus an Int is a Bounded; to \
+    \(file.path): compiled with the earlier operators, where Bounded + Int and Bounded - Int return a Bounded; to \
     update the file, write Bounded(i - 1) instead of i - 1 where a Bounded is needed
     """
   }

@@ -31,7 +31,7 @@ enum GeneratedSource {
       @inline(never) public func distcheckOmittedLemma<State>(_ name: String, _ file: String, _ line: Int)
         -> DistCheck.Property<State>
       {
-        DistCheck.Inductive(name, file: file, line: line) { _ in Swift.fatalError("this build is not for proofs") }
+        DistCheck.Inductive(name, file: file, line: line) { _ in Swift.fatalError("this build omits Inductive") }
       }
 
       """
@@ -151,7 +151,7 @@ enum GeneratedSource {
   private static let noModels = """
     extension Model {
       init<S: ValueSpecification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
-        fatalError("the verification of a log has no models")
+        fatalError("models are not available in a build for trace validation")
       }
     }
 

@@ -4,10 +4,12 @@
 enum HashTableUse: Comparable {
   case absent
   case local
-  /// A static or global constant may hold such a value. Swift initialises it once, so no test can change its order.
+  /// A static or global constant may hold a `Set` or a `Dictionary`. Swift initialises the constant only once, so the
+  /// checker cannot vary its iteration order.
   case global
 
-  /// A literal after one of these words is a fault budget or a list of probabilities.
+  /// After one of these words, a `[key: value]` literal is a fault budget or a list of probabilities, and not a
+  /// `Dictionary`.
   private static let wordsBeforeOtherLiterals: [StaticString] = ["faults", "limits", "FaultBudget", "draw"]
   private static let declarationKeywords: [StaticString] = [
     "let", "var", "func", "init", "struct", "enum", "extension", "typealias",
@@ -35,7 +37,7 @@ enum HashTableUse: Comparable {
           let isShared = brackets.isEmpty || isWord(previous, among: ["static"])
           scope = isShared && scanner.isWord(token, "let") ? .global : .local
         } else if scanner.isWord(token, "Set") || scanner.isWord(token, "Dictionary") {
-          // `Node.Set` is a bounded type.
+          // Ignore a qualified name such as `Node.Set`, which is the library's bounded set and not Swift's `Set`.
           if previous != .sign(UInt8(ascii: ".")) || isWord(lastWord, among: ["Swift"]) { self = max(self, scope) }
         }
         lastWord = token

@@ -12,7 +12,7 @@ struct IsolatedStatements {
   private static let closing = " } /*distcheck*/ }"
   private static let effectOpening: String = " func distcheckEffect() {"
   private static let effectClosing: String = " /*distcheck effect*/ }"
-  /// The error for a wrapper that gets no types from its context.
+  /// The error message for a statement outside any program, where the compiler cannot infer the statement's types.
   static let strayMessage = "this statement is not part of a program"
   private static let vagueMessage = "the arguments do not fit this statement; check its key paths and closures"
 
@@ -55,7 +55,7 @@ struct IsolatedStatements {
     self.statements = statements
   }
 
-  /// The compiler's errors in this file, with the text and the columns of the source.
+  /// The compiler's errors in this file, mapped back to the text and the columns of the original source.
   ///
   /// They are sorted by position, since the compiler's order differs from run to run.
   func errors(in output: String, path: String) -> String {

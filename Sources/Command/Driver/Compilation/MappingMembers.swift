@@ -1,4 +1,4 @@
-/// Finds a member of a log mapping that has no effect because it is, or is not, `static`.
+/// Finds a member of a log mapping that is ignored because `static` is missing, or is there by mistake.
 ///
 /// Swift takes such a member for an unrelated one, and silently uses the default of `LogMapping`.
 struct MappingMembers {

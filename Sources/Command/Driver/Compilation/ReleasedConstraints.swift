@@ -28,7 +28,8 @@ enum ReleasedConstraints {
   ]
 
   static func aliases(for sources: [String]) -> String {
-    // Swift refuses a conformance that is declared through such an alias.
+    // Swift does not allow a conformance to be declared through a constrained alias, so find the types that the sources
+    // extend.
     let extended = sources.map(SourceTokens.init).flatMap { code in
       code.occurrences(of: "extension").filter { code[$0 + 2] == ":" }.map { code[$0 + 1] }
     }

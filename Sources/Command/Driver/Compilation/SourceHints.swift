@@ -75,7 +75,7 @@ package enum SourceHints {
 
     let code = SourceTokens(part.source)
     return code.occurrences(of: "var", "interchangeable").first.map {
-      "\(part.path):\(code.line(of: $0)): interchangeable does not reduce a search by itself; "
+      "\(part.path):\(code.line(of: $0)): interchangeable alone does not turn on symmetry reduction; "
         + "add .symmetric() to a model, or pass --symmetry"
     }
   }

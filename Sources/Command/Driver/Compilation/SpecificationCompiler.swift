@@ -11,7 +11,7 @@ struct SpecificationCompiler: Sendable {
   var role = ChildProcess.Role.disposable
   /// Called with the LLVM IR of an optimised build, before LLVM processes it.
   var receiveIR: @Sendable (String) -> Void = { _ in }
-  /// The requested IR, if an optimised build has just produced it.
+  /// The LLVM IR from a recent optimised build, if any. Reusing it saves a run of the compiler.
   var knownIR: String?
   private let identity: String
   /// Whether the type checker should give up early in a file with programs, where diagnosing a mistake can take very
@@ -26,7 +26,7 @@ struct SpecificationCompiler: Sendable {
     var dialect: Dialect = []
   }
 
-  /// Ends an attempt that has to be repeated with a further dialect.
+  /// Thrown when the compilation has to be repeated with additional compatibility declarations; see `Dialect`.
   private struct Retry: Error {
     let dialect: Dialect
   }
@@ -126,7 +126,8 @@ struct SpecificationCompiler: Sendable {
       // Cache entries must be executable, even though this one is never run.
       if build.kind == .ir { chmod(work.program.path, 0o700) }
       let program = try cache.add(work, inputs: key(inputs, dialect))
-      // A program from the cache comes without its warnings, so CI does not keep such a program for its next run.
+      // Log that the build had warnings. A cached program does not show them again, so CI must not keep it for its next
+      // run.
       if !diagnostics.isEmpty { log("warned \(program.path)") }
       return Outcome(program: .success(program), diagnostics: diagnostics, dialect: dialect)
     } catch let retry as Retry {
@@ -136,7 +137,8 @@ struct SpecificationCompiler: Sendable {
     }
   }
 
-  /// Logs a build, because CI limits their number. Builds from the cache count too, since an empty cache lacks them.
+  /// Logs a build, so that CI can limit the number of builds. Cache hits are logged too, because they would have to be
+  /// compiled if the cache were empty.
   private func log(_ build: Build, _ inputs: String) {
     log("\(build.kind) \(Checksum.name(of: cache.folder.path + inputs))")
   }
@@ -162,7 +164,7 @@ struct SpecificationCompiler: Sendable {
     return try await run(toolchain.compiler, arguments, in: work)
   }
 
-  // MARK: The key of the cache
+  // MARK: The cache key
 
   private func main(_ build: Build) -> String {
     GeneratedSource.main(for: file, sizes: build.sizes, importsPackage: !modules.isEmpty)
@@ -172,7 +174,7 @@ struct SpecificationCompiler: Sendable {
   /// Everything that a build depends on, except its dialect. The folder of a source is only included if the source uses its own path. The
   /// processor is included, because a cached program might not run on another machine.
   private func inputs(_ build: Build, main: String) -> String {
-    // A program names the shared library by its path.
+    // A program that uses the shared library contains the library's path, so the cache folder is part of its key.
     let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
     let omitted = build.kind == .unoptimized ? "" : CompilerTrial.text(omittedStages)
     return
@@ -221,7 +223,8 @@ struct SpecificationCompiler: Sendable {
         (build.kind == .object ? ["-emit-library"] : []) + modules.linkArguments + linkArguments(sharing: library)
     }
     let hasPrograms = file.sources.contains { $0.source[...].has("Role(") }
-    // The programs in Examples need less than a tenth of this.
+    // Limit the type checker's work, so that it reports mistakes quickly. The programs in Examples need less than a
+    // tenth of this limit.
     let limit = hasPrograms && limitsTypeChecker ? ["-Xfrontend", "-solver-scope-threshold=10000"] : []
 
     let result = try await run(
@@ -277,7 +280,8 @@ struct SpecificationCompiler: Sendable {
     file.dialect.value = dialect
 
     if let optimizer, try await !optimize(in: work, with: optimizer) {
-      // A compiler trial must see the failure, so it gets no fallback.
+      // While `CompilerTrial` is testing the compiler, report the failure instead of falling back to another way of
+      // building.
       if CompilerTrial.given != nil { throw CommandError(.internalError, "\(file.path): \(optimizer.path) failed") }
       plain.toolchain.optimizer = nil
       try await plain.compile(build, main: main, in: work, &diagnostics)
@@ -345,7 +349,8 @@ struct SpecificationCompiler: Sendable {
     return linker + flags.flatMap { ["-Xlinker", $0] }
   }
 
-  /// The loader would replace `$LIB` and the like in the library's path.
+  /// Whether programs can use the shared library. Its path must not contain `$`, because the loader expands names like
+  /// `$LIB`.
   private var canShareLibrary: Bool { toolchain.usesLLD && !cache.folder.path.contains("$") }
 
   /// The library as a shared object, from the cache or newly linked. Nil if it cannot be shared.

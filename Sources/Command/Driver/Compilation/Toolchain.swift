@@ -25,7 +25,7 @@ package struct Toolchain: Sendable {
     optimizer = companion("clang")
   }
 
-  /// The executable and the library.
+  /// The paths of the distcheck executable and of its library files.
   var files: [String] { [Installation.executable] + library.files }
 
   /// The parts of distcheck that determine a program: the library, and the code that compiles specifications.
@@ -72,7 +72,7 @@ package struct Toolchain: Sendable {
     }
   }
 
-  /// A tool on PATH.
+  /// Finds an executable on PATH.
   package static func find(_ name: String) -> URL? {
     (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
       .map { URL(fileURLWithPath: String($0)).appending(path: name) }

@@ -36,7 +36,9 @@ struct BuildPlan {
     self.init(manifest: manifest, triple: triple, dependencies: description.targetDependencyMap)
   }
 
-  /// - Parameter dependencies: For each module, all modules that it depends on, directly or not.
+  /// Parses the llbuild manifest.
+  ///
+  /// - Parameter dependencies: For each module, all its direct and indirect dependencies.
   init(manifest: String, triple: String, dependencies: [String: [String]]) {
     self.dependencies = dependencies
     let suffix = "-\(triple)-debug.module>"
@@ -77,7 +79,7 @@ struct BuildPlan {
     command[field].flatMap { try? JSONDecoder().decode([String].self, from: Data(String($0).utf8)) } ?? []
   }
 
-  /// A field of all commands that compile a module.
+  /// The values of one field, collected from all commands that compile a module.
   private func list(_ field: Substring, ofModule name: String) -> [String] {
     let outputs = modules[name].map { $0.swiftModule.map { [$0] } ?? $0.objects } ?? []
     return outputs.compactMap { commandsByOutput[$0] }.flatMap { Self.list(field, of: $0) }

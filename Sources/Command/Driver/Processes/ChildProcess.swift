@@ -5,7 +5,8 @@ import DistCheckSystem
 package struct ChildProcess: Sendable {
   /// Decides how the process reacts to Ctrl-C, and its priority.
   package enum Role: Sendable {
-    /// The first signal asks it to stop and report, and the second kills it. There is one such process at a time.
+    /// The first signal asks the process to stop and report, and the second kills it. Only one process at a time has
+    /// this role.
     case reporting
     /// A signal kills the process at once, together with all processes that it has started.
     case disposable
@@ -97,7 +98,7 @@ package struct ChildProcess: Sendable {
         child.finish()
       }
     } onCancel: {
-      // A compiler's child processes would otherwise keep running.
+      // Kill the whole process group, because a compiler's child processes would otherwise keep running.
       if hasGroup { cc_kill_group(id) }
       kill(id, SIGKILL)
     }

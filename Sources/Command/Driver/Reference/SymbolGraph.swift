@@ -25,7 +25,7 @@ extension LibraryDeclaration {
     path = symbol.pathComponents.map { String($0.prefix { $0 != "(" }) }
     isType = ["struct", "enum", "protocol", "class", "typealias"].contains { symbol.kind.identifier == "swift.\($0)" }
 
-    // Nobody writes the source location or these attributes in a call.
+    // Remove the source location parameters and the attributes from the signature, because callers never write them.
     let location = "file: String = #fileID, line: Int = #line"
     let omitted = [", \(location)", "\(location), ", location, "@escaping ", "@frozen "]
     let whole = (symbol.declarationFragments ?? []).map(\.spelling).joined()
@@ -34,7 +34,8 @@ extension LibraryDeclaration {
     // The compiler leaves out module names, so an alias of another module's type would seem to refer to itself.
     signature = short == "typealias \(path[0]) = \(path[0])" ? "typealias \(path[0])" : short
 
-    // The comments of the standard library are long, and their examples are about other types.
+    // Drop comments that are inherited from the standard library. They are long, and their examples are about other
+    // types.
     let lines = symbol.docComment?.module == "Swift" ? [] : symbol.docComment?.lines ?? []
     comment = lines.map { $0.text.hasPrefix("```") ? $0.text : $0.text.replacing("``", with: "`") }
   }

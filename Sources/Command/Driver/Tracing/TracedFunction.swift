@@ -1,4 +1,5 @@
-/// Writes the traced twin of one function. `tracing.h` describes the taints that the twin reads and writes.
+/// Generates the instrumented copy (the *twin*) of one function. The copy uses *taints*, which are labels that say
+/// which part of the state a byte came from; see `tracing.h`.
 ///
 /// A byte that is only copied to the stack carries its taint with it. Every other use of a byte *touches* it, and so
 /// does a write to the successor. This is dynamic taint analysis, with copies as the only propagation (Newsome and
@@ -8,7 +9,7 @@
 ///
 /// An instruction or a callee that is not known to be harmless ends the trace.
 struct TracedFunction {
-  /// The functions whose twins this one calls.
+  /// The functions whose instrumented copies this function calls.
   private(set) var callees: [Substring] = []
   private let symbols: ModuleSymbols
   private let head: Substring
@@ -21,8 +22,8 @@ struct TracedFunction {
   private var copiedTaints: [Substring: String] = [:]
   private var prologue: [String] = []
   private var body: [String] = []
-  /// The name of the LLVM value that holds the first taints touched since `ce_tracing` was last written. Nil if no code
-  /// that touches a byte has been emitted since then.
+  /// The LLVM value that holds the first taints that were used since `ce_tracing` was last updated. Nil if none of the
+  /// code emitted since then uses a byte.
   private var touched: String?
   private var valueCount = 0
   private var passedBlocks: Set<Substring> = []
@@ -39,9 +40,9 @@ struct TracedFunction {
     declare ptr @ce_enter_twin(ptr)
     """
 
-  /// The value of `CE_TRACED_BYTES`.
+  /// The size in bytes of the address range in which taints are tracked. It must equal `CE_TRACED_BYTES`.
   private static let window = 1 << 28
-  /// The number of zero taints that follow the window.
+  /// The number of zero bytes that pad the end of the taint memory.
   private static let margin = 4096
 
   init(_ function: Substring, _ symbols: ModuleSymbols) {
@@ -127,11 +128,12 @@ struct TracedFunction {
     LLVMIR.names(in: jump.line).contains(where: passedBlocks.contains)
   }
 
-  /// Counts a loop iteration. A scan applies its predicate to elements that are not in the list, and for these the
-  /// predicate might not terminate.
+  /// Emits code that counts a loop iteration. A traced search of a list also applies its predicate to elements that are
+  /// not in the list, and for those the predicate might not terminate.
   private mutating func countIteration() { if symbols.hasScans { emit("ce_count_round()") } }
 
-  /// Rewrites a line to use the variables and function addresses of the plain module. A callee is left unchanged.
+  /// Rewrites a line to use the variables and function addresses of the uninstrumented module. A callee is left
+  /// unchanged.
   private mutating func linking(_ line: Substring, _ references: inout TracedModule.References) -> Substring {
     guard line.has("@") else { return line }
     var result = ""
@@ -157,7 +159,8 @@ struct TracedFunction {
       return emit("ce_touch(ptr \(load.address), i64 \(load.typeSize))")
     }
     if let result = load.result, copies[result] != nil {
-      // The value can be stored in a block that appears earlier in the text.
+      // The taints may already have a name, because the store that uses them can be in a block that comes earlier
+      // in the text.
       body.append("  \(taintsOfCopy(result)) = load i\(8 * size), ptr \(taintAddress(load.address)), align 1")
     } else {
       touch(load.address, size)
@@ -173,7 +176,7 @@ struct TracedFunction {
     }
 
     guard let source = copies[store.storedValue] else {
-      // Any other value was touched when it was loaded.
+      // The stored value is not a plain copy, so its read was already recorded when it was loaded.
       if !isOnStack { touch(store.address, size) }
       return
     }
@@ -184,7 +187,7 @@ struct TracedFunction {
     emit("ce_trace_store(ptr \(store.address), ptr \(from), i64 \(size), i64 \(widened(taints, size)))")
   }
 
-  /// - Returns: The call as the twin makes it, or nil if the twin omits it.
+  /// Returns the instrumented version of a call, or nil if the instrumented function omits the call.
   private mutating func call(
     _ call: LLVMInstruction, fails: Bool, _ references: inout TracedModule.References
   ) -> Substring? {
@@ -240,7 +243,8 @@ struct TracedFunction {
     if isOne(of: "mem") && !stack.contains(arguments[0]) { noteWrite() }
 
     if isOne(of: "lifetime.start") {
-      // Taints left behind by an earlier variable would look like reads.
+      // Clear the new variable's taints. Stale taints from an earlier variable would be mistaken for reads of the
+      // state.
       if let size = stack.size(at: arguments[arguments.count - 1]) { clear(arguments[arguments.count - 1], size) }
       return nil
     }
@@ -298,7 +302,7 @@ struct TracedFunction {
     touched = touched.map { firstOf($0, taints) } ?? taints
   }
 
-  /// Records a write outside the stack. Only scans of lists read that flag.
+  /// Emits code that sets a flag after a write outside the stack. The flag is only needed if the module scans lists.
   private mutating func noteWrite() {
     if symbols.hasScans { body.append("  store i8 1, ptr getelementptr (i64, ptr @ce_tracing, i64 3)") }
   }

@@ -3,9 +3,9 @@
 /// Each closure that the engine may call gets an instrumented copy, its *twin*, in a separate module. The search runs
 /// the twins to fill its tables. The plain functions are not changed, so they lose no speed.
 struct TracedModule {
-  /// The specification's own module. It also lists what the twins refer to.
+  /// The specification's uninstrumented module, with a list of the symbols that the instrumented code refers to.
   let plain: String
-  /// The module with the twins.
+  /// The module with the instrumented copies of the functions.
   let traced: String
 
   /// - Parameter text: The IR after LLVM has inlined guards and effects.
@@ -29,7 +29,7 @@ struct TracedModule {
     }
 
     let defined = references.globals.filter { symbols.declarations[$0] == nil }.sorted()
-    // The list also keeps the optimiser from removing a variable that only twins use.
+    // This list also keeps the optimiser from removing a variable that only instrumented code uses.
     let list = references.listed + defined
     plain =
       Self.untraced(Self.exporting(defined, in: text, symbols))
@@ -47,7 +47,8 @@ struct TracedModule {
     traced = Self.settingFlag(to: 1, in: module)
   }
 
-  /// Disables the branches that only twins take, and inlines the list functions that contain these branches.
+  /// Disables the branches that only instrumented code takes, and inlines the list functions that contain these
+  /// branches.
   private static func untraced(_ text: String) -> String {
     LLVMIR.replacingFunctions(in: settingFlag(to: 0, in: text)) { function in
       guard !LLVMIR.head(of: function).hasSyntax(" optnone ") else { return String(function) }
@@ -64,11 +65,12 @@ struct TracedModule {
     return text[..<name.upperBound] + "internal constant i8 \(value)" + text[end...]
   }
 
-  /// The symbols of the plain module and of libraries that the twins use.
+  /// The symbols that instrumented code uses from the uninstrumented module and from libraries.
   struct References {
-    /// Plain functions whose addresses are in `ce_plain_functions`. Those with twins come first.
+    /// The uninstrumented functions whose addresses are in `ce_plain_functions`. Those with an instrumented copy come
+    /// first.
     var listed: [Substring]
-    /// Variables, and functions of libraries.
+    /// The global variables and the external library functions that instrumented code uses.
     var globals: Set<Substring> = []
 
     mutating func index(of function: Substring) -> Int {
@@ -116,7 +118,7 @@ struct ModuleSymbols {
   private(set) var variables: [Substring: Substring] = [:]
   /// The lines of all symbols that the module only declares.
   private(set) var declarations: [Substring: Substring] = [:]
-  /// The target, the types and the attributes.
+  /// The lines of the module that declare its target, its types and its attributes.
   private(set) var preamble: [Substring] = []
   /// Functions whose addresses are taken, and which could be a guard, an effect, a condition or the loop of an action.
   private(set) var closures: [Substring] = []
@@ -160,7 +162,7 @@ struct ModuleSymbols {
         declarations[name] = words.hasPrefix("!dbg !") ? "declare" + words.dropFirst(6).drop(while: \.isNumber) : line
       case "%", "t": preamble.append(line)
       case "a":
-        // Drop the `memory` attribute, because a twin writes memory that the plain function does not.
+        // Drop the `memory` attribute, because an instrumented function writes memory that the original does not.
         guard let start = line.first(" memory("), let end = line[start.upperBound...].first(")") else {
           preamble.append(line)
           continue
@@ -171,11 +173,11 @@ struct ModuleSymbols {
     }
   }
 
-  /// Whether a function can have a twin. Generic code cannot, because it accesses the state through Swift's runtime
+  /// Whether a function can be instrumented. Generic code cannot, because it accesses the state through Swift's runtime
   /// functions.
   func isTraceable(_ name: Substring) -> Bool {
     guard let function = functions[name] else { return false }
-    // A twin loads the addresses of functions, which it cannot do within a constant.
+    // Instrumented code loads function addresses at run time, which is impossible inside a constant expression.
     for constant: StaticString in ["ptrtoint (ptr @", "{ ptr @"] {
       var rest = function
       while let found = rest.first(constant) {

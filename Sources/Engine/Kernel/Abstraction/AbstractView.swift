@@ -29,8 +29,8 @@ package struct AbstractView {
     system.canonical(state.changed(by: represent))
   }
 
-  /// The execution that a path through representatives stands for. Returns nil if there is none, which disproves the
-  /// claim.
+  /// Converts a path through representative states into an execution of the original system. Returns nil if there is no
+  /// such execution, which shows that the view is wrong.
   package func execution(of path: Path, _ viewed: TransitionSystem, in system: TransitionSystem) -> Path? {
     guard let states = try? path.states(in: viewed) else { return nil }
     let scan = SuccessorScan(system)
@@ -61,7 +61,8 @@ package struct AbstractView {
       place: "view \"\(name)\"", message: "it merges states that do not behave alike: \(difference)")
   }
 
-  /// Compares the states of a short walk without the view with their representatives.
+  /// Takes a short walk in the original system, and checks that each state behaves like its representative under the
+  /// view.
   private func flaw(near sample: [UInt64], in system: TransitionSystem) -> Flaw? {
     let walk = PlainWalk(system, seed: Int(truncatingIfNeeded: sample.reduce(0, mix)), from: sample)
     for _ in 0..<6 {

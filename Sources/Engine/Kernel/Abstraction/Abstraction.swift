@@ -1,9 +1,9 @@
-/// A way to search smaller states than those of the specification.
+/// A reduction that lets the search leave some values out of the specification's states.
 ///
 /// A search applies its abstractions in order. If an evaluation error shows that one of them has left out too much, the
 /// search refines that abstraction and starts again. At the end it lifts each trace back to the specification.
 package protocol Abstraction {
-  /// The system with the smaller states.
+  /// Returns the abstract system, whose states omit the values that this abstraction leaves out.
   func applied(to system: TransitionSystem) -> TransitionSystem
 
   /// Translates a path of the abstract system into a path of the concrete system. Returns nil if no such path exists.
@@ -14,8 +14,8 @@ package protocol Abstraction {
   /// If an evaluation error was caused by an omitted value, keeps that value from now on.
   func refine(after fault: CheckResult.Fault) -> ErasureLesson
 
-  /// Keeps everything from now on, if the abstraction may have caused an unexplained error or a trace that cannot be
-  /// lifted.
+  /// Turns the abstraction off if it may have caused an unexplained error, or a trace that the concrete system cannot
+  /// replay.
   ///
   /// - Parameter fault: The error; nil for a trace.
   /// - Returns: Whether the search has to start again.
@@ -25,7 +25,7 @@ package protocol Abstraction {
   func describe(in result: inout CheckResult)
 }
 
-// An abstraction that does not learn has nothing to refine or withdraw.
+// Default implementations for abstractions that never need to be refined or turned off.
 extension Abstraction {
   package func refine(after fault: CheckResult.Fault) -> ErasureLesson { .unrelated }
   package func withdraw(after fault: CheckResult.Fault?) -> Bool { false }
@@ -54,7 +54,7 @@ extension DeadValues: Abstraction {
   }
 }
 
-/// An `Erasure` of a system, as an abstraction.
+/// Adapts a system's `Erasure`, which omits values that nothing reads, to the `Abstraction` protocol.
 package struct ErasedValues: Abstraction {
   private let erasure: any Erasure
   private let whole: TransitionSystem
@@ -68,7 +68,7 @@ package struct ErasedValues: Abstraction {
 
   package func applied(to system: TransitionSystem) -> TransitionSystem { erasure.erasing(system) }
 
-  /// Erasure keeps the numbers and ordinals of all steps.
+  /// Returns the path unchanged, because erasing values does not change how steps are numbered.
   package func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool)
     -> Path?
   {
@@ -103,10 +103,10 @@ package struct ErasedValues: Abstraction {
   }
 }
 
-/// The late requests that a `RequestDropping` has chosen, as an abstraction.
+/// Adapts `RequestDropping`, which removes late requests that have no effect, to the `Abstraction` protocol.
 package struct DroppedRequests: Abstraction {
   private let dropping: any RequestDropping
-  /// The index of the invariant that `dropping` adds to test its choice.
+  /// The index of the extra invariant which checks that the dropped requests really have no effect.
   private let testIndex: Int
 
   /// Returns nil if no request is dropped.

@@ -3,7 +3,7 @@
 ///
 /// Both reductions depend on what the specification observes, which the search finds out while it runs.
 package protocol CallReducing: Abstraction {
-  /// False once both reductions have been given up. The abstraction then changes nothing.
+  /// False once step merging and covering have both been turned off. The abstraction then changes nothing.
   var isActive: Bool { get }
 
   /// Whether an assumption of the last search has turned out to be false, so that the search has to start again.

@@ -6,7 +6,8 @@ package struct DeadMessages: Codable, Sendable {
   package var name: String
   /// The offset of the network in the state.
   package var offset: Int
-  /// The condition under which a message is live. It numbers the bits of the message after those of the state.
+  /// The condition under which a message can still have an effect. Its input is the bits of the state, followed by the
+  /// bits of the message.
   package var isLive: BitCondition
   package var firstBitOfMessage: Int
 

@@ -32,8 +32,8 @@ package final class DeadValueCheck {
 
   deinit { scan.deallocate() }
 
-  /// Names a value that turns out not to be dead. An evaluation error, such as a full network, does not count as
-  /// evidence.
+  /// Describes a removed value that turns out to affect behaviour, or returns nil. An evaluation error, such as a full
+  /// network, does not count as evidence.
   package func flaw(in given: [UInt64]) -> String? {
     var state = given
     for removal in removals {
@@ -47,7 +47,8 @@ package final class DeadValueCheck {
   }
 
   private func behaveAlike(_ state: [UInt64], _ image: [UInt64], _ removal: Removal) -> Bool {
-    // A goal may have evaluation errors once it has a witness. They must not hide the other comparisons.
+    // Ignore evaluation errors, which are allowed in a goal that has already been reached, so that the other
+    // comparisons still run.
     for holds in predicates where unlessFailing({ evaluating { holds(state) != holds(image) } }) == true {
       return false
     }

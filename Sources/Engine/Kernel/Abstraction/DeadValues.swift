@@ -10,7 +10,7 @@ package struct DeadValues: Codable, Sendable {
 
   package var isEmpty: Bool { fields.isEmpty && messages.isEmpty }
 
-  /// A function that changes a state into the one that is stored for it.
+  /// Returns a function that removes the dead fields and messages from a state, in place.
   private func removal(in system: TransitionSystem) -> (UnsafeMutableRawPointer) -> Void {
     let resetter = FieldResetter(fields)
     return messages.map { MessageDropper($0, system) }.reduce({ resetter.reset($0) }) { earlier, dropper in
@@ -21,7 +21,7 @@ package struct DeadValues: Codable, Sendable {
     }
   }
 
-  /// The reduced states that are stored for the given ones.
+  /// Returns the given states with their dead values removed.
   package func images(of states: [[UInt64]], in system: TransitionSystem) -> [[UInt64]] {
     let remove = removal(in: system)
     return states.map { $0.changed(by: remove) }

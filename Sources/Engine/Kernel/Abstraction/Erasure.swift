@@ -18,8 +18,8 @@ package protocol Erasure: AnyObject {
   /// read.
   func keep(_ accesses: StateAccesses)
 
-  /// Keeps the locals at each fair line that can lead to itself. Fairness has to know whether such a step changes
-  /// something.
+  /// Stops erasing the locals at each line that has fairness and can loop back to itself. The fairness check has to
+  /// know whether such a step changes the state.
   func keepForFairness(of actions: [ActionTable])
 
   /// Erases nothing from now on.

@@ -10,10 +10,10 @@ package protocol RequestDropping: AnyObject {
   /// The actions that could have taken a dropped request, although the search has not seen them enabled.
   var takers: [String] { get }
 
-  /// The chosen requests, for a checkpoint.
+  /// An encoding of which requests are dropped, for saving in a checkpoint.
   var knowledge: [UInt64] { get set }
 
-  /// Chooses the requests that are inert on some random walks.
+  /// Chooses the late requests to drop: those whose handling changed nothing during a few random walks.
   func choose(in system: TransitionSystem)
 
   /// Returns a system that drops the chosen requests, with an extra invariant that checks that they are inert.

@@ -1,4 +1,4 @@
-/// The requests of a service or a method, as bytes of a state.
+/// Gives access to the requests of a service or a method in the raw bytes of a state.
 @frozen @usableFromInline
 package struct RequestList {
   /// The byte offsets in the state of the first request, the request count and the transport.

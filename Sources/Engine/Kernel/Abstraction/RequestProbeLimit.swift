@@ -10,7 +10,8 @@ import DistCheckSystem
 ///
 /// All workers share one limit. Its memory is never released.
 package struct RequestProbeLimit {
-  /// Runs the probes of one state. A probe that does not end is left by a jump, so it must own no memory or lock.
+  /// A function that runs the probes of one state. An endless probe is aborted without unwinding the stack, so it must
+  /// not own memory or hold a lock.
   package typealias Probes = @convention(c) (_ context: UnsafeMutableRawPointer?) -> Void
 
   /// The processor time above which a single probe counts as slow.
@@ -51,7 +52,8 @@ package struct RequestProbeLimit {
     return outcome != CE_ENDLESS
   }
 
-  /// Runs the probes under the watchdog. Afterwards the thread is in no evaluation, so a late signal has no effect.
+  /// Runs the probes under the watchdog. Afterwards the thread is no longer marked as evaluating, so a late signal has
+  /// no effect.
   private func attempt(_ probes: Probes, _ context: UnsafeMutableRawPointer) -> ce_fault_kind {
     struct Call {
       let probes: Probes

@@ -10,15 +10,16 @@ struct ProcessObservations {
   @frozen @usableFromInline
   enum Flag: UInt8 { case ignored, awaited, binding }
 
-  // The indices of the questions in the table of flags.
+  // The indices in the table of flags. Each stands for one query about a process, such as `isDone`.
   @inlinable static var done: Int { 0 }
   @inlinable static var crashed: Int { 1 }
-  /// A read of any local beyond the first 64 bytes. `StateErasure` records the reads of the other locals.
+  /// The flag for a read of any local beyond the first 64 bytes. `StateErasure` records the reads of the other locals.
   @inlinable static var distantLocals: Int { 2 }
-  /// The first slot of the `LineTable`. The other slots follow.
+  /// The index of the flag for the first slot of the `LineTable`. The flags for the other slots follow it.
   @inlinable static var firstName: Int { 3 }
 
-  /// While a thread's questions are not binding, its value for this key points to a `Bool` that each question sets.
+  /// A thread-local key. Inside `listening(to:)`, its value points to a `Bool` that records whether a process was
+  /// queried.
   private static let listener: pthread_key_t = {
     var key = pthread_key_t()
     let status = pthread_key_create(&key, nil)
@@ -28,7 +29,7 @@ struct ProcessObservations {
 
   @usableFromInline let flags: UnsafeMutablePointer<Flag>
   private let asked: UnsafeMutablePointer<Bool>
-  /// Changes whenever a question is asked for the first time, or becomes binding.
+  /// A counter that changes when a query such as `isAt` is first made, or starts to prevent step merging.
   let version: UnsafeMutablePointer<Int>
   private let count: Int
 
@@ -39,12 +40,13 @@ struct ProcessObservations {
     version = .copying([0])
   }
 
-  /// Until this is called, `note` does nothing, so that proofs can translate the code that calls it.
+  /// Starts recording queries. Until then `note` does nothing, so that proofs can translate the code that calls it.
   func beginRecording() {
     for question in 0..<count where flags[question] == .ignored { flags[question] = .awaited }
   }
 
-  /// Stops recording by making every question binding. The transition cache cannot trace `record`.
+  /// Stops recording, by treating every possible query as already made. The transition cache needs this, because it
+  /// cannot trace `record`.
   func endRecording() {
     for question in 0..<count where flags[question] == .awaited { record(question) }
   }
@@ -70,8 +72,8 @@ struct ProcessObservations {
   func wasAsked(_ question: Int) -> Bool { asked[question] }
   func isBinding(_ question: Int) -> Bool { flags[question] == .binding }
 
-  /// Runs code whose questions do not become binding, and returns whether it asked one that is not binding already.
-  /// The code has to catch its evaluation errors.
+  /// Runs `body` without letting its queries, such as `isAt`, prevent step merging. Returns whether it made a query
+  /// that does not already prevent merging. `body` has to catch its own evaluation errors.
   static func listening(to body: () -> Void) -> Bool {
     var hasAsked = false
     withUnsafeMutablePointer(to: &hasAsked) { hasAsked in

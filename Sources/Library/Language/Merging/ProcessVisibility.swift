@@ -5,9 +5,10 @@ import DistCheckRuntime
 struct ProcessVisibility {
   private let role: LoweredRole
   private let rules: MergeRules
-  /// The sets of lines that the specification has asked about.
+  /// The sets of lines that the specification has tested with queries such as `isAt`.
   private let observedLines: [LineSet]
-  /// The sets of lines that binding questions have asked about; see `ProcessObservations`.
+  /// The tested sets of lines for which a step that enters or leaves the set must not be merged; see
+  /// `ProcessObservations`.
   private let bindingLines: [LineSet]
 
   init(of role: LoweredRole, _ rules: MergeRules) {
@@ -25,7 +26,7 @@ struct ProcessVisibility {
   var ownLocals: UnsafePointer<ConditionReads>? {
     guard role.threads.count > 1 else { return nil }
 
-    // A `@PerRequest` local looks like any other property with a setter.
+    // An access to a `@PerRequest` local can be recognised only if no other property has a setter.
     let hasOtherSetters = rules.settings.hasSetters || role.declaration.fields.contains { $0.layout.feature == .ghost }
     let isOwn = RoleTable.zeros(UInt8.self, count: role.declaration.localBytes + 1 - ConditionReads.computed)
     isOwn[ConditionReads.wrapped - ConditionReads.computed] = hasOtherSetters ? 0 : 1
@@ -57,8 +58,8 @@ struct ProcessVisibility {
 
   // MARK: Lines
 
-  /// Groups a thread's lines into classes within which only a `SkippedLineCheck` can see a difference. The result has
-  /// the first line of each line's class.
+  /// Groups a thread's lines into classes that look the same to everything except a `SkippedLineCheck`. Returns the
+  /// first line of each line's class.
   func lineClasses(of thread: Int) -> [Int] {
     var sets = bindingLines.map { $0.lines(of: thread) }
     if endPreventsCrash { sets.append(role.table.pointee.running.lines(of: thread)) }
@@ -66,13 +67,15 @@ struct ProcessVisibility {
     // Another thread's write is a race only while this thread is at certain lines.
     sets += role.steps.flatMap(\.step.table.pointee.testedLocals).filter { $0.thread == thread }.map(\.lines)
 
-    // A timeout is a fault only while a server can still come to its `Answer`.
+    // A timeout counts as a fault only while a server can still reach its `Answer`, so timeouts depend on the server's
+    // line.
     for server in rules.programs.services.flatMap(\.table.servers) where !rules.isUnlimited(.delay) {
       guard server.role == role.table.pointee.number, server.thread == thread else { continue }
       sets.append(server.earlierLines | 1 << UInt64(server.line))
     }
 
-    // A request goes to the first idle thread of a handler, and a question such as `isAt("put#2")` can see which.
+    // A request goes to the first idle thread of a handler, and a query such as `isAt("put#2")` reveals which thread
+    // took it.
     if !observedLines.isEmpty && role.threads[thread].end != nil && role.threads.contains(where: { $0.number > 0 }) {
       sets.append(1 << UInt64(role.threads[thread].counter(0)))
     }
@@ -80,8 +83,8 @@ struct ProcessVisibility {
     return classes(sets)
   }
 
-  /// Groups a thread's lines into classes that give the same answers to all questions. The result has the first line of
-  /// each line's class.
+  /// Groups a thread's lines into classes that no recorded query, such as `isAt`, distinguishes. Returns the first line
+  /// of each line's class.
   func askedClasses(of thread: Int) -> [Int] { classes(observedLines.map { $0.lines(of: thread) }) }
 
   private func classes(_ sets: [UInt64]) -> [Int] {
@@ -90,7 +93,7 @@ struct ProcessVisibility {
     }
   }
 
-  /// Whether a process that finishes early misses a crash that would make a difference.
+  /// Whether finishing a process early could hide a crash that has an observable effect.
   private var endPreventsCrash: Bool {
     // A process with a handler can always crash.
     guard rules.canCrash(role), !role.threads.contains(where: \.isHandler) else { return false }

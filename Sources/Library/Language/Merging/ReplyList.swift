@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The replies of a service or a method, as bytes of a state.
+/// Gives access to the replies of a service or a method in the raw bytes of a state.
 struct ReplyList {
   /// The offsets in the state of the first reply, the transport and the number of replies.
   let first: Int
@@ -32,7 +32,7 @@ struct ReplyList {
     return (Int(port[-1]), Int(port[0]))
   }
 
-  /// The index of the reply that a step has added to a connection without replies.
+  /// The index of the reply that a step has added to a connection which had no replies before.
   ///
   /// Bodies cannot be compared, because the step may have renumbered their counters.
   func added(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Int? {

@@ -7,14 +7,15 @@ import DistCheckKernel
 /// is also evaluated with the threads at every combination of those lines. Some combinations may be unreachable. If one
 /// of them makes a difference, the property's questions become binding, and the search starts again.
 final class SkippedLineCheck {
-  /// One evaluation of the property, which reaches `ce_guard` through a C function.
+  /// The context for one evaluation of the property, which is passed to the C callback of `ce_guard`.
   private struct Evaluation {
     let property: Closure
     let state: UnsafeRawPointer
     var value: Bool?
   }
 
-  /// With more combinations in one state, it is cheaper not to merge the steps.
+  /// The maximum number of combinations of skipped lines to try in one state. Beyond it, not merging the steps is
+  /// cheaper.
   private static let mostCombinations: Int = 256
 
   private let holds: (UnsafeRawPointer) -> Bool
@@ -50,15 +51,15 @@ final class SkippedLineCheck {
       _ = ProcessObservations.listening { isUsual = isUsualEarlier(copy, thread: 0, process: 0, &remaining) }
       if isUsual { return }
 
-      // Evaluate the property outside `listening`, which makes its questions binding.
+      // Evaluate the property outside `listening`, so that steps which affect its queries are no longer merged.
       _ = evaluate(copy)
       objections.raise(.observation)
     }
     return own
   }
 
-  /// Whether the property keeps its usual value however the threads from `first` on are moved back to skipped lines. If
-  /// not, `state` is left as the counterexample.
+  /// Whether the property has `usualValue` for every way of moving threads back to lines that they skipped, starting
+  /// with thread `first`. If not, `state` is left as the counterexample.
   private func isUsualEarlier(
     _ state: UnsafeMutableRawPointer, thread first: Int, process start: Int, _ remaining: inout Int
   ) -> Bool {
@@ -82,7 +83,7 @@ final class SkippedLineCheck {
     return true
   }
 
-  /// Returns nil after an evaluation error.
+  /// Evaluates the property in a state. Returns nil after an evaluation error.
   private func evaluate(_ state: UnsafeRawPointer) -> Bool? {
     var evaluation = Evaluation(property: property, state: state)
     var fault = ce_fault()

@@ -47,7 +47,7 @@ public func While<State, Identity, Locals>(
   Statement(.loop(ProgramTest(name, file, line, condition), body().node, SourceLocation(file: file, line: line)))
 }
 
-/// A loop that only `Break`, `Return` and `Goto` leave.
+/// A loop that repeats until a `Break`, `Return` or `Goto` exits it.
 @inlinable @inline(__always)
 public func Loop<State, Identity, Locals>(
   file: String = #fileID, line: Int = #line,
@@ -97,7 +97,7 @@ public func Either<State, Identity, Locals>(
   let isValid = !bodies.isEmpty && bodies.count == parts.count
   return Statement(
     isValid
-      ? .choice(bodies, location) : .flaw("Either needs or: { … }, or a Branch { … } around each branch", location))
+      ? .choice(bodies, location) : .flaw("write Either { … } or: { … }, or put each branch in Branch { … }", location))
 }
 
 /// One branch of an `Either`.
@@ -136,7 +136,7 @@ public func Return<State, Identity, Locals>(file: String = #fileID, line: Int = 
   Statement(.leave(.procedure, SourceLocation(file: file, line: line)))
 }
 
-/// A named group of lines, which `Return` leaves. To use a procedure in several places, return it from a function.
+/// A named group of lines. `Return` exits it early. To use a procedure in several places, return it from a function.
 ///
 /// ```swift
 /// func acquire() -> Statement<State, Client, Locals> {

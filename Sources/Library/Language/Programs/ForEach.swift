@@ -111,7 +111,8 @@ public func ForEach<State, Identity, Locals, Elements>(
 }
 
 extension ActionTable {
-  /// An action whose parameters are a process and an element that the process chooses. A `Single` process is left out.
+  /// Creates an action whose parameters are a process and an element that the process chooses. The process parameter is
+  /// omitted if its identity type is `Single`.
   @usableFromInline @inline(never)
   init<Choice>(
     _ file: String, _ line: Int, _ fault: FaultKind?, of identity: any Finite.Type,

@@ -98,7 +98,7 @@ struct LineTable {
     return entries[Int(truncatingIfNeeded: slot)].lines
   }
 
-  /// The sets of lines that some of the questions in `observations` ask about.
+  /// The sets of lines that the selected queries in `observations` test.
   func lines(ofQuestions isIncluded: (Int) -> Bool) -> [LineSet] {
     let named = (0...Int(mask)).filter { isIncluded(ProcessObservations.firstName + $0) }
     return named.map { entries[$0].lines } + (isIncluded(ProcessObservations.done) ? [unfinished] : [])
@@ -165,8 +165,8 @@ struct LineTable {
   }
 }
 
-/// A program's number is part of packed states, and so of replay tokens. It therefore must not depend on which models
-/// ran earlier.
+/// Numbers the programs of a model. A program's number is part of packed states, and so of replay tokens. It therefore
+/// must not depend on which models ran earlier.
 package enum ProgramNumbers {
   nonisolated(unsafe) fileprivate static var era = 0
 

@@ -53,7 +53,7 @@ struct Local<Value> {
   }
 
   @usableFromInline
-  var flaw: String? { fits ? nil : "its local must be a whole stored property of type \(Value.self)" }
+  var flaw: String? { fits ? nil : "the local must be a whole stored property of type \(Value.self)" }
 
   @inlinable @inline(__always)
   var exists: Bool { offset >= 0 }
@@ -85,7 +85,8 @@ struct Local<Value> {
   @inlinable @inline(__always)
   func store<T, Identity, Locals>(_ value: T, in me: inout Me<Identity, Locals>) {
     guard MemoryLayout<T>.size > 0 && MemoryLayout<T>.size <= MemoryLayout<Locals>.size else { return }
-    // Only this request's value is overwritten, so the local must be live to keep the values of the other requests.
+    // Writing a `PerRequest` local also counts as reading it, because the values of the other requests have to be
+    // preserved.
     if slotStride > 0 { me.check(bit) } else { me.noteRead(at: self.offset) }
 
     let offset = place(in: me)

@@ -1,7 +1,8 @@
 import DistCheckKernel
 
-// An unnamed condition is decided at the end of the step before it, so it would miss a later write of another thread.
-// This file has the part of the check for such races that runs in each step. `RaceDetector` fills in its tables.
+// Detects races on locals. An unnamed `If` or `While` condition is evaluated at the end of the previous step, so it
+// would miss a later write by another thread. This file has the checks that run in each step, and `RaceDetector` fills
+// in their tables.
 
 /// The locals that an unnamed condition is known to read.
 @frozen @usableFromInline
@@ -32,11 +33,11 @@ struct TestedLocal {
   @usableFromInline let branch: UnsafePointer<TestedBranch>?
 }
 
-/// The decisions that may have led a thread to its current line.
+/// The branch conditions that may have led a thread to its current line.
 @frozen @usableFromInline
 struct TestedBranch {
   @usableFromInline let jump: Jump
-  /// The table of any step of the thread that made the decisions.
+  /// The `StepTable` of an arbitrary step of the thread that evaluated the conditions.
   @usableFromInline let step: UnsafeMutablePointer<StepTable>
 }
 
@@ -48,7 +49,7 @@ extension Me {
     if isKnown[offset &- ConditionReads.computed] == 0 { ErasedRead.byCondition(reads.pointee.number, offset) }
   }
 
-  /// Fails if the step has written a local on which the line of another thread depends.
+  /// Raises an evaluation error if the step has written a local that another thread tested to reach its current line.
   @inlinable @inline(__always)
   func failIfRacing(from source: UnsafeRawPointer, _ step: UnsafeMutablePointer<StepTable>) {
     let entry = (source + (step.pointee.entries &+ id.ordinal &* Self.stride)).assumingMemoryBound(to: UInt8.self)
@@ -115,7 +116,8 @@ extension Me {
       guard target == decision.pointee.number else { continue }
 
       let held = before.satisfies(decision)
-      // A later condition may rely on this one, so it is not evaluated once this one has changed.
+      // Stop re-evaluating once a condition has changed, because later conditions may be safe to evaluate only with its
+      // old result.
       if !hasChanged { hasChanged = after.satisfies(decision) != held }
       target = held ? decision.pointee.ifTrue : decision.pointee.ifFalse
     }

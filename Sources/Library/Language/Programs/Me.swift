@@ -17,7 +17,8 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
   /// The locals that the step has written. The highest bit represents locals that have no bit of their own, or are
   /// unknown.
   @usableFromInline var writtenLocals: UInt64 = 0
-  /// The exit that the step has chosen, as 1 plus an index into `StepTable.exits`. It is 0 if there is none.
+  /// Records a call of `exit()`, `break()` or `continue()` in this step, as 1 plus an index into `StepTable.exits`. It
+  /// is 0 if there was no such call.
   @usableFromInline var chosenExit: UInt8 = 0
   /// The table of the current step, or nil in a step of the whole process, such as a crash.
   @usableFromInline var step: UnsafeMutablePointer<StepTable>?
@@ -194,7 +195,8 @@ extension Me {
   /// The line that a jump leads to.
   @inlinable @inline(__always)
   func line(after jump: Jump) -> UInt8 {
-    // A target below `RoleTable.mostLines` is a line. Any other target is a decision.
+    // A target below `RoleTable.mostLines` is a line number. Any other target is a condition that has to be evaluated
+    // first.
     UInt8(truncatingIfNeeded: jump.target < RoleTable.mostLines ? jump.target : decide(jump))
   }
 
@@ -226,7 +228,7 @@ extension Me {
     _ step: UnsafeMutablePointer<StepTable>
   ) {
     let next: UInt8
-    // Each jump has its own call, so that proofs know which decisions it involves.
+    // Each case has a separate call, so that the translation for proofs can tell which conditions its jump evaluates.
     switch chosenExit {
     case 0: next = line(after: jump)
     case 1: next = line(leavingBy: step.pointee.exits.0)
@@ -280,11 +282,11 @@ extension Me {
     entry.assumingMemoryBound(to: Locals.self).pointee = storage
     guard place != Self.nowhere else { return }
     let header = role.pointee.header(in: source)
-    // The effect may have replaced the whole state.
+    // Restore the header if necessary, because the effect may have replaced the whole state.
     let copy = UnsafeMutablePointer(mutating: role.pointee.header(in: successor))
     if !copy.pointee.isErased { copy.pointee = header.pointee }
     let dead = role.pointee.dead(at: (entry + MemoryLayout<Locals>.size).assumingMemoryBound(to: UInt8.self))
-    // A local that is live after the step, and was not written, was live before it.
+    // Treat the locals that stay live as read: unless this step wrote them, their earlier values are still needed.
     check(~dead)
     if dead & ~unset != 0 {
       let dying = dead & ~unset
@@ -326,7 +328,7 @@ extension Me {
     me.go(all: role.pointee.crashes, in: successor, from: source, role)
   }
 
-  /// Gives the locals that are not durable the values with which the process restarts.
+  /// Resets the non-durable locals to the values that the process has after a restart.
   @inlinable @inline(__always)
   mutating func forget(_ role: UnsafePointer<RoleTable>) {
     unset &= role.pointee.durable

@@ -7,7 +7,7 @@ import DistCheckKernel
 @frozen @propertyWrapper
 public struct PerRequest<Value> {
   @usableFromInline var slots: Map<Bounded<0, 3>, 4, Value>
-  /// 1 plus the slot of the thread that is using the local. It is 0 in every state.
+  /// Selects the value to access: 1 plus the slot of the running thread. It is always 0 in a stored state.
   @usableFromInline var selection: UInt8 = 0
 
   @inlinable @inline(__always)
@@ -31,7 +31,8 @@ public struct PerRequest<Value> {
 extension PerRequest: BitwiseCopyable where Value: BitwiseCopyable {}
 
 extension PerRequest: LayoutDescribing {
-  /// The layout has all four slots. Lowering keeps only those for which the role has threads.
+  /// The layout with all four per-request values. Those that no thread needs are dropped when the role is translated to
+  /// actions.
   public static func layout() throws(LayoutError) -> Layout {
     Layout(Self.self, .map(keys: (0..<4).map { .integer($0) }, value: try Layout.of(Value.self)), feature: .perRequest)
   }

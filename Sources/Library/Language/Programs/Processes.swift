@@ -12,7 +12,7 @@ public protocol ValueVariables {
 /// ``ValueVariables``.
 public protocol Variables: ValueVariables, BitwiseCopyable {}
 
-/// The locals of a program that has none.
+/// The type of the locals for a program without local variables.
 @frozen
 public struct NoLocals: Variables {
   @inlinable @inline(__always)
@@ -194,7 +194,7 @@ struct ProcessHeader: BitwiseCopyable {
 }
 
 extension Processes: LayoutDescribing {
-  /// The layout without the program counters, which lowering the role adds later.
+  /// The layout without the program counters, which are added later, when the role is translated to actions.
   public static func layout() throws(LayoutError) -> Layout {
     guard case .record(let fields) = try Layout.ofElement(Locals.self, hasUnusedSlots: false).kind else {
       throw LayoutError("the locals of a process must be a struct, but \(Locals.self) is not one")

@@ -31,12 +31,13 @@ struct RoleTable {
   /// For each thread, the jump to its first line, and the jump that it takes in a crash.
   @usableFromInline let starts = UnsafeMutablePointer<Jump>.allocate(capacity: mostThreads)
   @usableFromInline let crashes = UnsafeMutablePointer<Jump>.allocate(capacity: mostThreads)
-  /// The lines at which a process can crash, and those at which the system may not stop.
+  /// The lines at which a process can crash. `awaited` has the lines at which stopping would be a deadlock.
   @usableFromInline var running = LineSet()
   @usableFromInline var awaited = LineSet()
   /// The effects of `OnCrash`, and those that end the calls of a crashed process.
   @usableFromInline var cleanups: UnsafeBufferPointer<Unmanaged<Cleanup>> = .init(start: nil, count: 0)
-  /// All counters of the state, if an `OnCrash` can follow a handler's effect in one step.
+  /// The locations of all `Counter` values in the state. It is set only if an `OnCrash` can run after a handler's
+  /// effect in one step.
   @usableFromInline var counters: UnsafeBufferPointer<Normalizer.CounterSite> = .init(start: nil, count: 0)
 
   @usableFromInline
@@ -118,7 +119,8 @@ struct StepTable {
   /// handler.
   @usableFromInline var requestLocals: UnsafeBufferPointer<RequestLocal> = .init(start: nil, count: 0)
   @usableFromInline var slot: Int = 0
-  /// How many threads directly before this one have to be busy before it takes a request; see `ThreadPool`.
+  /// The number of immediately preceding threads that must be busy before this thread takes a request; see
+  /// `ThreadPool`.
   @usableFromInline var preferredThreads: Int = 0
 
   @usableFromInline
@@ -128,15 +130,17 @@ struct StepTable {
 /// The path from the end of a step to the next line, which may pass through conditions on the locals.
 @frozen @usableFromInline
 struct Jump {
-  /// A line, or the number of a decision, which is `RoleTable.mostLines` or more.
+  /// The line to jump to or, if the value is at least `RoleTable.mostLines`, the number of a condition to evaluate
+  /// first.
   @usableFromInline var target: Int
-  /// The decisions that can be on the path, in topological order. Proofs can follow such a list, but not linked nodes.
+  /// The conditions that the jump may evaluate, in topological order. They are a flat list, because proofs cannot
+  /// translate linked nodes.
   @usableFromInline var decisions: UnsafeBufferPointer<Decision> = .init(start: nil, count: 0)
 
   @inlinable @inline(__always)
   init(to target: Int) { self.target = target }
 
-  /// Special targets for exits that have nowhere to go.
+  /// Special targets for invalid exits, such as `me.break()` outside a loop.
   @inlinable static var noLoop: Int { -1 }
   @inlinable static var noEnd: Int { -2 }
 }

@@ -107,7 +107,8 @@ final class RoleDeclaration {
   let identity: any Finite.Type
   /// The locals with their names and layouts.
   let fields: [Layout.Field]
-  /// Evaluates a condition for a process with these locals. It fails at a read that is not yet known.
+  /// Evaluates a condition for a process with the given locals. It fails if the condition reads a local that it was not
+  /// known to read.
   let evaluate: (Condition, UnsafeMutablePointer<StepTable>?, _ process: Int, _ locals: UnsafeRawPointer) -> Bool
 
   @usableFromInline

@@ -1,4 +1,5 @@
-/// Records whether the source of a specification contains certain code, which lowering cannot see inside closures.
+/// Records whether a specification's source uses certain features. The library cannot detect them, because they are
+/// inside closures.
 ///
 /// Such code needs extra values in a state, or extra checks. A specification without it keeps the layout of its replay
 /// tokens and checkpoints, and its proofs need not rule out those values. The command sets these flags before it lowers

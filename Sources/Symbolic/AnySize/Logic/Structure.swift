@@ -7,7 +7,7 @@ final class Structure {
   let sizes: Sizes
   var variables: [Term: Int] = [:]
   var functions: [Symbol: [[Int]: Int]] = [:]
-  /// Draws a function's missing value when the value is first needed. Without `draw`, missing values are 0.
+  /// Chooses a value for a function at arguments where it has none yet. If this is nil, missing values are 0.
   var draw: ((Symbol, _ keys: [Int]) -> Int)?
   /// How many more values of bound variables may be tried. Once the fuel is negative, the results of evaluation are
   /// meaningless.

@@ -19,8 +19,8 @@ extension Term {
     if self == .no { return other }
     if one == .yes || one == .no { return one == .yes ? self | other : !self & other }
     if other == .yes || other == .no { return other == .yes ? !self | one : self & one }
-    // Early returns produce this form. Move the shared conjunct out of the test, where a solver would have to consider
-    // it in both polarities.
+    // Simplify `(a && b) ? x : (a && c)`, which early returns produce, to `a && (b ? x : c)`. Inside the test, the
+    // solver would have to consider `a` in both polarities.
     if operation == .and, other.operation == .and, parts[0] == other.parts[0] {
       return parts[0] & parts[1].choose(one, else: other.parts[1])
     }
@@ -33,7 +33,7 @@ extension Term {
   /// The number 1 where the formula is true, and 0 elsewhere.
   var indicator: Term { choose(.number(1), else: .number(0)) }
 
-  /// Bounds of a number that depend only on the sizes; nil if none are known.
+  /// A lower and an upper bound on this numeric term, which depend only on the size parameters. Nil if none are known.
   var interval: (lower: Term, upper: Term)? {
     var known: [Term: (lower: Term, upper: Term)] = [:]
     func visit(_ term: Term) -> (lower: Term, upper: Term)? {
@@ -45,7 +45,8 @@ extension Term {
     return visit(self)
   }
 
-  /// The size of the term as a tree. It is used to limit bounds, which would grow exponentially for nested products.
+  /// The number of nodes in the term as a tree. It is used to limit the size of bounds, which would grow exponentially
+  /// for nested products.
   private var atoms: Int { parts.reduce(1) { $0 + $1.atoms } }
 
   private func interval(by interval: (Term) -> (lower: Term, upper: Term)?) -> (lower: Term, upper: Term)? {
@@ -72,7 +73,7 @@ extension Term {
     }
   }
 
-  /// A bound that is at least as wide as this one, and shorter if this one is long.
+  /// Simplifies a long bound. The result may be looser than this bound, but is never tighter.
   ///
   /// Each branch in the code doubles the length of a bound, but most alternatives differ only by a literal, as `n` and
   /// `n + 1` do. Only the widest of those is kept.
@@ -101,7 +102,7 @@ extension Term {
     return bounds.dropFirst().reduce(bounds[0], isUpperBound ? Term.greater : Term.lesser)
   }
 
-  /// Multiplies the term by a factor. The term's tests stay outermost, where `sum` finds them.
+  /// Multiplies the term by a factor. Conditionals stay at the top of the term, where `sum` looks for them.
   func scaled(by factor: Term) -> Term {
     operation == .choose && parts[2].literal == 0
       ? parts[0].choose(parts[1].scaled(by: factor), else: parts[2]) : self * factor
@@ -252,7 +253,8 @@ extension Term {
       return (variable.sort.contains(value) & test).choose(term, else: zero).substituting([variable], by: [value])
     }
     if !term.free.contains(variable), variable.sort.size != nil { return term * bind(.count, variable, test) }
-    // Tests without the variable move outwards, where they may fix the variable of an enclosing sum.
+    // Move conditions that do not mention the variable out of the sum, where they may determine the variable of an
+    // enclosing sum.
     var seen: Set<Term> = []
     let tests = test.conjuncts.filter { seen.insert($0).inserted }
     let own = tests.filter { $0.free.contains(variable) }
@@ -261,7 +263,8 @@ extension Term {
   }
 
   static func closing(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
-    // The variable is named by height, so that alpha-equivalent formulas are equal (Axelsson and Claessen 2013).
+    // Name the bound variable after the height of the body, so that alpha-equivalent formulas are equal (Axelsson and
+    // Claessen 2013).
     let bound = make(.variable("b\(body.height)"), [], variable.sort)
     return make(
       .bind(binder), [bound, body.renaming(variable, to: bound)],

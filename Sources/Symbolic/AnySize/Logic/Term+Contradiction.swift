@@ -6,7 +6,7 @@ extension Term {
   var contradictsItself: Bool {
     var fuel = 500
 
-    // Nested binders have different variables, so a fact means the same in the body of a binder.
+    // Nested quantifiers never shadow a variable, so the known facts also hold inside a quantifier's body.
     func value(of formula: Term, given facts: Set<Term>) -> Bool? {
       fuel -= 1
       if facts.contains(formula) { return true }

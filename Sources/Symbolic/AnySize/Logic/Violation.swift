@@ -10,9 +10,9 @@ struct Branch {
 /// of that case's new free variables.
 struct Violation {
   var formula: Term
-  /// The tests of the action that this case has not decided yet.
+  /// The action's branch conditions on which this case has not been split yet.
   var branches: [Branch] = []
-  /// The tests that this case has decided, with their results.
+  /// The branch conditions on which this case has been split, with the value that it assumes for each.
   var path: [(place: Place, isTrue: Bool)] = []
 
   private static let maxParts: Int = 12
@@ -22,7 +22,7 @@ struct Violation {
     Self.alternatives(of: formula).filter { $0 != .no }.map { Violation(formula: $0, branches: branches, path: path) }
   }
 
-  /// One case for each result of the first test that the formula depends on. Nil if there is no such test.
+  /// Splits the violation on the first branch condition that its formula depends on. Nil if there is no such condition.
   var sides: [Violation]? {
     for (index, branch) in branches.enumerated() {
       let isNegated = branch.condition.operation == .not

@@ -36,7 +36,7 @@ struct Callee {
     labels = call?.inside.pieces().map { $0.before(" ").hasSuffix(":") ? String($0.before(":")) : "_" } ?? []
     result = words.last?.before("<") ?? ""
 
-    // `Table` and `Map` differ only in their layout.
+    // Treat the functions of `Table` as those of `Map`, since the two types differ only in their memory layout.
     if name.hasPrefix("DistCheckLanguage.Table.") { name.replace(".Table.", with: ".Map.") }
     if !sign.isEmpty { labels = [] } else if call != nil { name += "(\(labels.map { "\($0):" }.joined()))" }
   }

@@ -8,7 +8,8 @@ struct Declarations {
     var aliased: Substring?
   }
 
-  /// Library types that the translation knows, or that an action can choose from. SIL names types without modules.
+  /// The names of library types that the translation recognises, or that an action can choose from. They are reserved
+  /// because SIL prints types without their modules.
   private static let reserved: Set<String> = [
     "Bool", "Int", "String", "Optional", "Array", "ID", "Bounded", "Subset", "AllValues", "Map", "Table", "Network",
     "Packet", "ValueSet", "Transport", "CrashPoint", "ConsistencyModel", "SessionGuarantee",

@@ -6,9 +6,10 @@ package struct Refusal: Error {
   package var place: Place?
   /// A piece of source text by which to find the line, for a declaration that has no source location in SIL.
   package var quote: String?
-  /// The stored property or the case whose type is not covered.
+  /// The stored property or the enum case whose type is not supported.
   package var member: (owner: String, name: String)?
-  /// Whether continuing the survey could take very long, as it would for a recursive function or type.
+  /// Whether to stop looking for more unsupported code, because that could take very long, as with a recursive function
+  /// or type.
   var endsSurvey: Bool
 
   init(_ reason: String, at place: Place? = nil, quoting quote: String? = nil, endsSurvey: Bool = false) {

@@ -13,10 +13,11 @@ final class Types {
   private var declarations: Declarations { module.declarations }
   /// The source location of the current instruction.
   var place: Place?
-  /// The conditions that identities and the types of the state impose on the sizes, keyed by their text.
+  /// The conditions that identity types and the state's types impose on the size parameters, keyed by their
+  /// descriptions.
   private(set) var conditions: [String: Term] = [:]
-  /// The conditions that other types impose. These must be proved rather than assumed, because the code that uses such
-  /// a type may not run at every size.
+  /// The conditions that types outside the state impose on the sizes. They must be proved rather than assumed, because
+  /// the code that uses such a type may not run at every size.
   private(set) var obligations: [String: (condition: Term, place: Place?)] = [:]
   var survey: Survey?
   var isReadingState: Bool = true
@@ -52,7 +53,7 @@ final class Types {
     return Dictionary(zip(names, type.arguments)) { $1 }
   }
 
-  /// Parses a type. Text that is not understood becomes a type without a shape.
+  /// Parses a type. Unrecognised text yields a type that has no `Shape`, so its values cannot be translated.
   func type(_ text: Substring, _ environment: [String: SwiftType]) -> SwiftType {
     if let known = parsed[environment]?[text] { return known }
     let type = parse(text, environment)

@@ -2,7 +2,7 @@
 final class Frame {
   /// A jump that has not been followed yet. Its condition is relative to the block that was entered.
   struct Edge {
-    /// Nil for a return.
+    /// The block to jump to, or nil if the edge returns from the function.
     var target: Int?
     var condition: Term = .yes
     var arguments: [Symbolic] = []
@@ -134,7 +134,7 @@ final class Frame {
       let condition = try machine.condition(values[0])
       if let place = machine.place { machine.branches?.append(Branch(condition: condition, place: place)) }
       return [edge(0, condition), edge(1, !condition)]
-    // `throw` is refused, so the error target is never reached.
+    // The translation rejects code that throws, so only the normal successor of `try_apply` can be reached.
     case ("try_apply", 1..., 2): return [edge(0, .yes, [try apply(last, values)])]
     case ("switch_value", 3, 2): return try (0..<2).map { edge($0, try values[0].term.equals(values[$0 + 1].term)) }
     case ("switch_value", 2, 2):

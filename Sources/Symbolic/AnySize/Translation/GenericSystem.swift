@@ -67,7 +67,8 @@ package final class GenericSystem {
     }
   }
 
-  /// The obstacles that a survey finds within ten seconds. The same source line can occur several times.
+  /// Collects the unsupported constructs in a specification, for at most ten seconds. The same source line can occur
+  /// several times.
   package static func obstacles(in input: Input, isStopped: @escaping () -> Bool) -> [Refusal] {
     let survey = Survey()
     let end = ContinuousClock.now + .seconds(10)
@@ -207,7 +208,7 @@ package final class GenericSystem {
     for case (let name, let own?) in try machine.types.members(of: type) {
       var symbols: [Symbol] = []
       let structure = Structure(start)
-      // A constant without a shape is an obstacle only where it is used.
+      // A constant of an unsupported type is reported only where it is used, so do not record it here.
       let survey = machine.types.survey.take()
       defer { machine.types.survey = survey }
       guard values.members.contains(where: { $0.key == name }), let shape = try? machine.types.shape(of: own),
@@ -344,7 +345,7 @@ package final class GenericSystem {
         isInductive
         ? checked[property.title] != false
         : checked[property.title] == true && element.unknowns.isEmpty && Structure(start).holds(element.condition)
-      // Properties in `Lemmas` are only optional help for the proof, so an untranslatable one is not an obstacle.
+      // Properties in `Lemmas` are optional help for the proof, so it is not an error if one cannot be translated.
       let isOptional = isLemma && !isInductive
       func read() throws -> Claim { try claim(property, element, name, isLemma ? .written : .property) }
       var found =
@@ -354,7 +355,8 @@ package final class GenericSystem {
     }
 
     for name in checked.members.map(\.key) where checked[name] != true && !claims.contains(where: { $0.name == name }) {
-      // A computed name cannot be found in the source, so the refusal points to the first claim with such a name.
+      // A computed name cannot be found in the source, so the error points to the first property that has a computed
+      // name.
       machine.place =
         properties.lazy.map(\.0).first { $0.isClaim && $0.title.contains(Symbolic.unknownText) }?.place ?? machine.place
       throw Refusal(
@@ -381,7 +383,7 @@ package final class GenericSystem {
     """
   }
 
-  /// The claims of those lemmas that can be translated.
+  /// Translates lemmas into claims, and skips those that cannot be translated.
   package func claims(of lemmas: [String], sil: String) throws -> [Claim] {
     let other = Machine(try SILModule(sil)) { false }
     defer { withExtendedLifetime(other) {} }

@@ -51,11 +51,11 @@ struct LibraryCall {
       case ("Sequence", _) where types.first?.name == "Log": "use the log's indices, or isPrefix(of:)"
       case (_, "reversed"): "use last(where:), or loop forwards and keep the last match"
       case ("ID", "init"):
-        "it can depend on the order of identities; "
+        "its result can depend on the order of identities; "
           + "use the literal 0, or choose the identities with a for loop in initial"
       case ("ID", _), (_, "ordinal"), (_, "first"), (_, "last"), ("Sequence", "min"), ("Sequence", "max"),
         (_, "sorted"), (_, "enumerated"):
-        "it can depend on the order of identities; "
+        "its result can depend on the order of identities; "
           + "make the identity a parameter of the action, or give each identity a Bounded rank"
       case (_, "Iterator.next"), ("IndexingIterator", _):
         "an iterator, or a loop that always exits in its first iteration, can depend on the order of identities; "

@@ -20,7 +20,7 @@ final class ModelListing {
     writtenSizes = model.sizes.map { SwiftType(name: "\($0)") }
     let machine = Machine(module, isStopped: isStopped)
     machine.modelListing = self
-    // The command also asks for the models with every size at 1.
+    // Evaluate `models` with every size parameter set to 1, as the command does.
     let listed = SwiftType(name: type.name, arguments: type.arguments.map { _ in SwiftType(name: "1") })
     do {
       _ = try machine.call(.closure(module.witness("ValueSpecification.models", of: listed)), [.type(listed)])

@@ -1,4 +1,4 @@
-// The meanings of logs, and of the ranges of numbers that code uses to iterate over them.
+// The translations of `Log` operations, and of the integer ranges that code uses to iterate over logs.
 extension Primitives {
   mutating func addLogs() {
     add("Log.init()") { try SymbolicLog(emptyOf: $0.machine.types.shape(of: $0.logType)).value }
@@ -65,7 +65,8 @@ extension Primitives {
 struct SymbolicRange {
   private let first: Term
   private let last: Term
-  /// A number that is at least `last`, and whose bounds may be tighter: the capacity, for the indices of a log.
+  /// An upper bound on `last`, for which tighter bounds may be known. For the indices of a log, this is the log's
+  /// capacity.
   private let limit: Term
 
   init(_ value: Symbolic, _ type: String) throws {

@@ -1,5 +1,5 @@
-// The meanings of the operations that the bounded types share with Swift's collections. The operations that are missing
-// here renumber a log or depend on the order of a set, or belong to a type that proofs do not support.
+// The translations of the operations that the bounded types share with Swift's collections. An operation is missing
+// here if it renumbers a log, depends on the order of a set, or belongs to a type that proofs do not support.
 extension Primitives {
   mutating func addSpellings() {
     addSetSpellings()
@@ -89,7 +89,8 @@ extension Primitives {
 }
 
 extension LibraryCall {
-  /// The result of another library function. The callee stays the same, so a refusal names what the user wrote.
+  /// Translates this call as a call of another library function. Error messages still name the function that the user
+  /// called.
   fileprivate func result(as name: String, _ arguments: [Symbolic]? = nil) throws -> Symbolic {
     try Primitives.table["DistCheckLanguage.\(name)"]!(
       LibraryCall(machine: machine, callee: callee, types: types, arguments: arguments ?? self.arguments, place: place))

@@ -1,4 +1,5 @@
-/// The meanings of library functions, by module and declaration. `LibraryCall.result` refuses nearly all other calls.
+/// The translations of library functions into formulas, by module and declaration. `LibraryCall.result` rejects nearly
+/// all other calls.
 struct Primitives {
   typealias Meaning = @Sendable (LibraryCall) throws -> Symbolic
 
@@ -38,7 +39,7 @@ struct Primitives {
       _ in .opaque
     }
 
-    // An `unreachable` follows these calls, and records the trap.
+    // These calls need no translation: the `unreachable` instruction that follows them records the trap.
     add("Swift.fatalError(_:file:line:) Swift.preconditionFailure(_:file:line:)") { _ in .opaque }
     // The optimiser drops a call of `Swift.assert`, so a proof must not rely on the assertion.
     add("Swift.assert(_:_:file:line:)") { call in
@@ -126,7 +127,8 @@ struct Primitives {
           _ = try machine.call(call[0], [address])
           return try machine.load(address)
         }
-        // A search that erases the ghost does not run the closure, and takes the step.
+        // A trap in the closure is only possible, and not certain: a search that erases the ghost field takes the step
+        // without running it.
         machine.fail(if: .no, possibly: failure.possible)
         return result
       }
@@ -160,7 +162,7 @@ struct Primitives {
     add("Swift.DefaultStringInterpolation.init(literalCapacity:interpolationCount:)") { _ in .text("") }
     add("Swift.DefaultStringInterpolation.appendLiteral(_:) Swift.DefaultStringInterpolation.appendInterpolation(_:)") {
       call in
-      // A value with a shape contains no closure, so describing it has no side effects.
+      // Require supported value types. They contain no closures, so converting them to strings has no side effects.
       for type in call.types where type.name != "String" { _ = try call.machine.types.shape(of: type) }
       let number = call.types.first?.name == "Int" ? try? call[0].term.literal : nil
       return try call.update { .text($0.text + (number.map(String.init) ?? call[0].text)) }
@@ -292,7 +294,8 @@ struct Primitives {
       }
     }
 
-    // Each relation holds if no element has the membership `own` in the receiver and `other` in the argument.
+    // Each set relation holds if there is no element `x` with `self.contains(x) == own` and
+    // `argument.contains(x) == other`.
     for (name, own, other) in [
       ("isSubset(of:)", Term.yes, Term.no), ("isSuperset(of:)", .no, .yes), ("isDisjoint(with:)", .yes, .yes),
     ] {
@@ -344,7 +347,8 @@ struct Primitives {
     }
     add("Swift.Sequence.compactMap(_:)") { try $0.image(dropsNil: true) }
 
-    // An array whose elements are in the order of its set can be represented by that set.
+    // `filter` returns an array. If its elements are in the set's iteration order, the array can be represented as a
+    // set.
     add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") { call in
       if case .entries = try call.sequence(call[1]) { throw call.refusal }
       guard case .unordered(_, let copies) = try call.sequence(call[1]) else { return .table(try call.select(call[1])) }
@@ -358,7 +362,7 @@ struct Primitives {
       add("Swift.\(name)") { call in
         guard case .table = try call.sequence(call.arguments.last!) else {
           throw Refusal(
-            "this sequence has no known order, like a network, a ValueSet or the result of map; "
+            "the order of this sequence is unknown (as for a network, a ValueSet or the result of map); "
               + "use min() or max(), or the indices of a log"
           )
         }

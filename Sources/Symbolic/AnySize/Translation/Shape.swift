@@ -5,10 +5,10 @@ indirect enum Shape {
   case choice([(name: String, shape: Shape?)])
   case set(Shape)
   case map(Shape, Shape)
-  /// See ``SymbolicNetwork``.
+  /// A network whose messages have the given shape; see ``SymbolicNetwork``.
   case network(Shape)
   case transport
-  /// See ``SymbolicLog``.
+  /// A log whose entries have the given shape; see ``SymbolicLog``.
   case log(capacity: Term, Shape)
 
   /// The names of the transports, in the order of the library's numbers.
@@ -43,7 +43,7 @@ indirect enum Shape {
     if case .choice(let cases) = self { cases.map(\.name) == ["none", "some"] && cases[1].shape != nil } else { false }
   }
 
-  /// The sort, if a value is a single term.
+  /// The logical sort of this shape's values, or nil if a value is not a single term.
   var sort: Sort? { (try? generic().variables).flatMap { $0.count == 1 ? $0[0].sort : nil } }
   var size: Term? { sort == .boolean ? .number(2) : sort?.size }
 

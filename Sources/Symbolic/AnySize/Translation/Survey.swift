@@ -1,4 +1,4 @@
-/// Collects all obstacles of a specification that is refused.
+/// Collects all unsupported constructs (*obstacles*) in a specification that cannot be translated.
 ///
 /// A second translation continues after each refusal, using placeholder values. Its formulas are meaningless, and are
 /// discarded.
@@ -6,13 +6,14 @@ final class Survey {
   private(set) var obstacles: [Refusal] = []
 
   func add(_ refusal: Refusal) {
-    // An unusable value is most likely a placeholder from an earlier refusal, so it is not reported.
+    // An unusable value is most likely a placeholder for unsupported code that was already reported, so it is ignored.
     if refusal.reason != Symbolic.unusable.reason { obstacles.append(refusal) }
   }
 }
 
 extension Machine {
-  /// Runs some code. During a survey, a refusal is recorded and `substitute` is returned instead.
+  /// Runs part of the translation. If a `Survey` is collecting unsupported code, an error is recorded and `substitute`
+  /// is returned.
   ///
   /// - Parameter isDeclaration: Whether the code is a whole action or property.
   func recovering<Value>(
@@ -22,13 +23,14 @@ extension Machine {
     let known = survey.obstacles.count
     do { return try body() } catch var refusal as Refusal where !isStopped() && (isDeclaration || !refusal.endsSurvey) {
       refusal.place = refusal.place ?? place
-      // If the code has already recorded an obstacle, that obstacle may have caused this refusal.
+      // Record the error only if it is the first in this code, because a later error may just be a consequence of the
+      // first.
       if survey.obstacles.count == known { survey.add(refusal) }
       return substitute()
     }
   }
 
-  /// The condition of a branch. If it is unknown, a survey or a model listing takes both branches.
+  /// The condition of a branch. If it is unknown, a `Survey` or a `ModelListing` takes both branches.
   func condition(_ value: Symbolic) throws -> Term {
     try types.survey == nil && modelListing == nil ? value.term : (try? value.term) ?? .variable(.boolean)
   }

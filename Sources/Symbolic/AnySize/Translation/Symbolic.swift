@@ -87,7 +87,8 @@ indirect enum Symbolic {
           uniqueKeysWithValues: try Set(one.keys).union(two.keys).sorted().map {
             ($0, try self[$0].zipped(with: other[$0], under: keys, combine))
           }))
-    // The arrays that come from two ranges have one type, but can have different sorts.
+    // Compare the sorts, because arrays that come from two ranges have the same Swift type, but can have different key
+    // sorts.
     case (.table(let one), .table(let two)) where one.variables.map(\.sort) == two.variables.map(\.sort):
       let fresh = one.variables.map { Term.variable($0.sort) }
       let body = try (isUndefined ? self : one.at(fresh)).zipped(
@@ -128,8 +129,8 @@ struct Closure {
   var callee: Callee
   var types: [SwiftType] = []
   var captured: [Symbolic] = []
-  /// Whether `types` already holds the arguments of a conforming type, which replace the first substitution of the
-  /// call.
+  /// Whether `types` already holds the generic arguments of the protocol's `Self` type. They then replace the call's
+  /// first generic argument.
   var knowsSelf: Bool = false
 }
 

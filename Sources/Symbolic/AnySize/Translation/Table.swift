@@ -1,7 +1,7 @@
 /// A map, represented as a function of its key. A set is a map to Booleans.
 struct Table {
   let key: Shape
-  /// A variable for each term of a key.
+  /// The variables that stand for the key, one for each of its components.
   let variables: [Term]
   let body: Symbolic
 

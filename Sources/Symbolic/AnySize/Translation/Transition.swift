@@ -9,7 +9,7 @@ struct Transition {
   var succeeds: Term = .yes
   var next: Symbolic
   var line: Int?
-  /// The tests of the effect that depend only on the state and the parameters.
+  /// The branch conditions in the action's effect that depend only on the state and the parameters.
   var branches: [Branch] = []
   /// The arguments that a counterexample shows. Empty for an action that is declared with `each:`.
   var shownArguments: [(value: Symbolic, shape: Shape)] = []

@@ -95,7 +95,7 @@ package final class QueryValidation {
         world.structure.fuel = fuel
         let holds = withExtendedLifetime(world) { world.structure.holds(agrees) }
         fuel = world.structure.fuel
-        guard holds || fuel < 0 else { throw Disagreement(subject: "the cases of an SMT query do not add up to it") }
+        guard holds || fuel < 0 else { throw Disagreement(subject: "an SMT query was split into cases incorrectly") }
       }
     }
   }
@@ -122,7 +122,7 @@ package final class QueryValidation {
     return checks
   }
 
-  /// - Returns: The fuel that the checks have used.
+  /// Runs the checks in one random structure, and returns the work done, counted in values of bound variables.
   private func run(_ checks: [Check], of query: Query, in world: RandomStructure) throws -> Int {
     let structure = world.structure
     // A structure stores a set in a single word, so larger sets cannot be checked.

@@ -34,7 +34,7 @@ package final class Validation {
   private let system: GenericSystem
   private let sample: Sample
   private let structure: Structure
-  /// The actions that the code takes from a reached state.
+  /// The names of the actions that the compiled code takes from some reachable state in the sample.
   private(set) var taken: Set<String> = []
   private let extent: Int
   private var reached: [[Symbol: [[Int]: Int]]] = []
@@ -69,8 +69,8 @@ package final class Validation {
     }
   }
 
-  /// - Returns: Whether there was enough fuel. If not, the computed values are meaningless, and any disagreement is
-  ///   ignored.
+  /// Runs a comparison with a work limit, and returns whether it finished within the limit. If not, the computed values
+  /// are meaningless, and any disagreement is ignored.
   private func withFuel(_ body: () throws -> Void) throws -> Bool {
     structure.fuel = 3_000_000
     do { try body() } catch is Disagreement where structure.fuel < 0 {}
@@ -103,7 +103,7 @@ package final class Validation {
     for claim in system.claims {
       guard let formula = claim.before, case let real = entry["holds"][claim.name], real != .null else { continue }
       if structure.holds(formula) ? real == false : real == true && structure.holds(claim.isExact) {
-        throw Disagreement(subject: "they differ on \"\(claim.name)\" in \(entry["state"])")
+        throw Disagreement(subject: "the results differ for \"\(claim.name)\" in \(entry["state"])")
       }
     }
 
@@ -127,7 +127,7 @@ package final class Validation {
     var missing = Set(real.keys)
     var disagreement: Disagreement {
       let part = name.map { "the action \($0) in \(state!)" } ?? "the initial states"
-      return Disagreement(subject: "they differ on \(part)")
+      return Disagreement(subject: "the results differ for \(part)")
     }
 
     try state.map(load)

@@ -32,7 +32,7 @@ extension Structure {
 
   private func blank(_ shape: Shape) throws -> [Int] { try shape.generic().variables.map { self[$0.sort.first] } }
 
-  /// The values of the terms of a key.
+  /// Converts a key from JSON to integers, one for each of its components.
   private func key(_ json: JSON, _ shape: Shape) throws -> [Int] {
     switch shape {
     case .scalar(.boolean): return [json == true ? 1 : 0]

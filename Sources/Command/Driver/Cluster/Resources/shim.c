@@ -30,7 +30,8 @@ int shim_MPI_Comm_rank(IGNORED world, int *rank) { return MPI_Comm_rank(MPI_COMM
 
 int shim_MPI_Comm_size(IGNORED world, int *size) { return MPI_Comm_size(MPI_COMM_WORLD, size); }
 
-// A request is an integer in some MPIs and a pointer in others, so it gets memory of its own.
+// An MPI_Request is an integer in some MPI implementations and a pointer in others, so each one is allocated
+// separately.
 
 int shim_MPI_Isend(void *bytes, int count, IGNORED type, int rank, int tag, IGNORED world, MPI_Request **request) {
   *request = malloc(sizeof(MPI_Request));
