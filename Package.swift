@@ -25,7 +25,7 @@ let package = Package(
   platforms: [.macOS(.v26)],
   products: [
     .library(name: "DistCheck", targets: ["DistCheck", "DistCheckSwift"]),
-    // What the command links a specification with, wherever it is installed.
+    // The static library that an installed `distcheck` links each specification with.
     .library(name: "DistCheckArchive", type: .static, targets: ["DistCheck", "DistCheckSwift"]),
     .executable(name: "distcheck", targets: ["distcheck-cli"]),
   ],
@@ -67,7 +67,7 @@ let package = Package(
     .module("Symbolic/Formulas", uses: ["CEngine", "Kernel", "Runtime", "System"]),
     .module("Symbolic/Prover", uses: ["Formulas", "Kernel", "Simulation"]),
     .module("Symbolic/Reductions", uses: ["CEngine", "Formulas", "Kernel"]),
-    // It runs in the command, and no specification links it.
+    // The prover runs in the command, and no specification links it.
     .module("Symbolic/AnySize", uses: ["Formulas", "JSON", "Runtime", "System"]),
     .module("Symbolic/Explanations", uses: ["Formulas", "Kernel", "Runtime"]),
 
@@ -127,17 +127,17 @@ let package = Package(
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "FlyingFox", package: "FlyingFox"),
       ]),
-    // Named apart from the library, so that a file system that ignores case keeps their build folders apart. It does not import
-    // the library, but compiles specifications against it.
+    // The name differs from the library's, so that their build folders do not collide on a case-insensitive file
+    // system. The command does not import the library, but compiles specifications against it.
     .executableTarget(
       name: "distcheck-cli", dependencies: ["DistCheckCommandLine", "DistCheck", "DistCheckSwift"],
       path: "Sources/Command/distcheck-cli"),
 
     // The specifications that tests import.
     .target(name: "Specs", dependencies: ["DistCheck"], path: "Tests/ImportedSpecs"),
-    // A store that its specification watches while it runs.
+    // An example store whose events are validated against its specification while it runs.
     .executableTarget(name: "ReplicatedStore", dependencies: ["DistCheck"], path: "Examples/ReplicatedStore"),
-    // Seeded random numbers and formulas, and how the executable is run: what tests have in common.
+    // Shared test code: seeded random numbers, random formulas, and helpers that run the executable.
     .target(name: "TestSupport", dependencies: ["DistCheckTemporal"], path: "Tests/TestSupport"),
     .testTarget(name: "CommandLineTests", dependencies: ["DistCheckCommandLine", "TestSupport"], exclude: ["Reports"]),
     .testTarget(
@@ -203,7 +203,7 @@ func swiftSettings(of target: Target, isWhole: Bool) -> [SwiftSetting] {
   var flags: [String] = []
   // The inner loops of a search are optimised in the build of `swift run`, too.
   if ["Saturation", "Symmetry", "Tables"].contains(name) { flags.append("-O") }
-  // An evaluation error leaves these modules by a jump, which must not strand the record of an exclusive access.
+  // An evaluation error jumps out of these modules. With exclusivity checks, that would leave an access open.
   if name == "Saturation" || name == "Tables" { flags.append("-enforce-exclusivity=unchecked") }
   // These modules only parse options and write files.
   if name == "CommandLine" || name == "Exports" { flags.append("-Onone") }

@@ -18,7 +18,7 @@ import Testing
     #expect(index.text(for: "close") == nil)
   }
 
-  /// Each page that some help names, and each topic of the releases.
+  /// Every page that a help text mentions can be shown, and so can every released help topic.
   @Test func topics() async throws {
     let help = Command._dumpHelp()
     let named = Set(help.matches(of: /distcheck help ([\w-]+)/).map { String($0.1) }).subtracting(["topics"])

@@ -121,7 +121,7 @@ import Testing
       } then: { _ in
       }
     }
-    // Sets of blue ones; with one pending.
+    // There are 8 sets of blue votes. Each occurs without a pending vote, and with one of 3 pending votes.
     #expect(chosen[0] == 8 + 8 * 3)
   }
 
@@ -191,7 +191,7 @@ import Testing
   }
 
   @Test func initialStatesByMutation() throws {
-    // Members 0 and 1 stand in the first one, too.
+    // Each of the 3 member sets has 27 vote maps, and one variant of `s`. The first `s` equals one of those variants.
     #expect(try check(Elections()).distinctStates == 3 * 27 + 3)
   }
 }

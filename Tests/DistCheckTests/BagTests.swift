@@ -144,7 +144,7 @@ import TestSupport
           s.bag.remove(color)
         }
       })
-    // rrb, rb, rr, r, b, nothing; two choices in rrb and rb, one in rr, r and b.
+    // The bags are rrb, rb, rr, r, b and the empty bag. The first two offer two choices, and the next three offer one.
     #expect(result.distinctStates == 6 && result.generatedStates == 1 + 2 + 2 + 3)
   }
 }

@@ -4,7 +4,7 @@ import Testing
 
 func bytes<T: BitwiseCopyable>(of value: T) -> [UInt8] { withUnsafeBytes(of: value) { Array($0) } }
 
-/// The value as the layout of its type reads it.
+/// Decodes a value using the layout of its type.
 func read<T: BitwiseCopyable>(_ value: T) throws -> Value {
   let layout = try Layout.of(T.self)
   return withUnsafeBytes(of: value) { layout.value(at: $0.baseAddress!) }
@@ -13,7 +13,7 @@ func read<T: BitwiseCopyable>(_ value: T) throws -> Value {
 /// Prints a value using the layout of its type.
 func text<T: BitwiseCopyable>(_ value: T) throws -> String { try read(value).description }
 
-/// Expects that the specification itself fails, with this message.
+/// Expects an evaluation error with this message.
 ///
 /// A failure jumps out of `body`, so `body` may change only its own variables.
 func expectFault(
@@ -28,7 +28,7 @@ func expectFault(
   }
 }
 
-/// A sketch of a specification without deadlocks.
+/// A specification that a test assembles inline. It may stop in any state.
 struct Sketch<State: BitwiseCopyable>: Specification {
   var initial: Initial<State>
   var actions: Actions<State>

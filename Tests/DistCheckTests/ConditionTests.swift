@@ -134,7 +134,7 @@ import Testing
     #expect(mistake?.reason.contains(reason) == true, "\(mistake?.reason ?? "")")
   }
 
-  /// As released: one state stands in for the type.
+  /// The released API infers the fields from a sample state instead of a type.
   @Test func withoutAType() throws {
     func state(_ phase: String, _ count: Int) -> Value {
       .record([

@@ -4,9 +4,9 @@ import DistCheckKernel
 import TestSupport
 import Testing
 
-/// Dead locals and ghost fields, where the first random walks cannot know what is read.
+/// Tests the erasure of dead locals and ghost fields when the initial random walks miss a read.
 @Suite(.timed) struct ErasureTests {
-  /// A process notes a coin, waits until a clock has run out, and only then looks at its note.
+  /// A process stores a coin toss in a local, and reads the local only after a clock has run out.
   struct LateReader: Specification {
     enum Reader { case nobody, line, property, ghostProperty, liveness, possibility }
     var reader = Reader.nobody
@@ -49,7 +49,7 @@ import Testing
   @Test func whatNobodyReadsMakesNoStates() throws {
     let result = try check(LateReader())
     #expect(result.holds)
-    // At "toss" or "wait" at each time, and then at "look" and done.
+    // The process is at "toss" or "wait" for each clock value. In two more states, it is at "look" or has finished.
     #expect(result.distinctStates == 2 * (LateReader.end + 1) + 2)
     #expect(result.facts.ghosts == [GhostField(name: "coin", isStored: false)])
   }
@@ -69,13 +69,13 @@ import Testing
     #expect(result.violated.map(\.name) == ["heads"])
     let trace = try #require(result.counterexample)
     #expect(trace.steps.contains { $0.title == "toss(false)" })
-    // A new process knows nothing of what this search has learned.
+    // The token must replay on a fresh system, which has not learned which variables are read.
     let replay = try Checker(try LateReader(reader: reader).lowered()).replay(trace.token)
     #expect(replay.trace.steps.map(\.state) == trace.steps.map(\.state))
     #expect(replay.violated == (reader == .liveness ? ["heads"] : []))
   }
 
-  /// Stopped after the late read is known, and before it.
+  /// The first depth stops the search after it has found the late read, and the second stops it before.
   @Test(arguments: Scale.first(small: 1, ci: 2, of: [153, 50]))
   func aCheckpointKeepsWhatWasLearned(depth: Int) throws {
     let workspace = try Workspace()
@@ -109,7 +109,7 @@ import Testing
     #expect(try check(Model("", Pairing()).symmetric()).holds)
   }
 
-  /// A plain action replaces the whole state, with the marks of the erasure in it.
+  /// A plain action overwrites the whole state, including the markers for erased variables.
   struct Wiping: Specification {
     var beginsWithTest = false
     struct Locals: Variables { var value = false }
@@ -157,7 +157,7 @@ import Testing
   @Test func aGhostThatShiftsRanksInfluencesNothing() throws {
     let result = try check(Noting())
     #expect(result.holds, "\(result)")
-    // The copy is the smallest counter or not, and it is the newest or not.
+    // The four states differ in whether the copy is the smallest counter, and whether it is the newest.
     #expect(result.distinctStates == 4)
   }
 

@@ -50,7 +50,8 @@ import Testing
     #expect(try Checker(try Spinning(change: change).lowered()).replay(trace.token).violated == ["done"])
   }
 
-  /// Its view is false. The search never evaluates `mayStop`, and evaluates the goal only in the initial state.
+  /// A specification with an unsound view. The search never evaluates `mayStop`, and evaluates the
+  /// goal only in the initial state.
   struct Overlooked: Specification {
     var hasGoal = false, traps = false, bound = 5
     struct State: Variables { var time = Bounded<0, 5>(0), isBegun = false }
@@ -96,7 +97,7 @@ import Testing
     #expect(result.fault?.fault.message.contains(#"property "unmarked" tells them apart"#) == true)
   }
 
-  /// Each takes its own lock, and then waits for the other one.
+  /// Each worker takes its own lock, and then waits for the other worker's lock.
   struct Embrace: Specification {
     typealias Worker = ID<Workers, 2>
     struct State: Variables {
@@ -124,7 +125,7 @@ import Testing
     #expect(try Checker(try Embrace(crashes: crashes).lowered()).replay(trace.token).violated == ["deadlock"])
   }
 
-  /// One more fault than the budget allows would overflow the number, or the service.
+  /// Any fault beyond the budget would overflow `crashes` or the service's capacity.
   struct Tight: Specification {
     struct State: Variables {
       var crashes: Bounded<0, 1> = 0, epoch = Counter()
@@ -142,7 +143,8 @@ import Testing
   @Test func aFaultBeyondTheBudgetHasNoEffect() throws {
     let result = try check(Model("", Tight()).faults([.crash: 1]))
     #expect(result.holds, "\(result)")
-    // Before the call, with its request, with its reply and after it; each with and without the crash.
+    // There are four phases, each with and without a crash: before the call, request sent, reply
+    // sent, and after the call.
     #expect(result.distinctStates == 8)
   }
 }

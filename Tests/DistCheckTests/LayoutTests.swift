@@ -239,7 +239,7 @@ import Testing
     #expect(try text(UInt64.max) == "18446744073709551615")
   }
 
-  /// Types of all kinds inside one another, in a generic specification's own types.
+  /// Tests nested types of every kind that are declared inside a generic type.
   @Test func nestedInAGenericType() throws {
     typealias Sized = Container<4>
     try expectDistinct(

@@ -4,7 +4,7 @@ import Testing
 
 /// A specification that cannot be checked throws an error instead of ending the test process.
 @Suite(.timed) struct LoweringTests {
-  /// A state with one part.
+  /// A state with one field.
   struct Part<Value: BitwiseCopyable>: BitwiseCopyable { var part: Value }
 
   struct Uncounted: Finite {

@@ -3,7 +3,7 @@ import DistCheckEngine
 import Testing
 import TestSupport
 
-/// Networks of every transport, by themselves and in small specifications whose states can be counted by hand.
+/// Tests networks with every transport, in isolation and in small specifications whose states can be counted by hand.
 @Suite(.timed) struct NetworkTests {
   enum Body: Hashable {
     case ping(UInt8)
@@ -17,7 +17,7 @@ import TestSupport
     .fifo, .fifo.losing, .fifo.duplicating, .fifo.losing.duplicating,
   ]
 
-  // MARK: By themselves
+  // MARK: In isolation
 
   /// A reference network: a list of messages in the order in which they were sent.
   private struct Reference {
@@ -165,10 +165,10 @@ import TestSupport
     #expect(try check(order).holds)
   }
 
-  /// Every prefix of every permutation, once.
+  /// There is one state for each prefix of a permutation of the messages.
   @Test func unorderedDeliversEachOnce() throws {
     #expect(try counts(.unordered, sending: [1, 2, 3]) == [1 + 3 + 6 + 6, 1 + 3 + 6 + 6, 4])
-    // Two copies are one choice: words over aab without more than two a's and one b.
+    // Identical messages count as one choice. The logs are the sequences with at most two 1s and one 2.
     #expect(try counts(.unordered, sending: [1, 1, 2]) == [1 + 2 + 3 + 3, 1 + 2 + 3 + 3, 4])
   }
 
@@ -186,23 +186,23 @@ import TestSupport
   @Test func losing() throws {
     // Each of a and b is in flight, lost, or received. If both are received, there are two possible orders.
     #expect(try counts(.unordered.losing, sending: [1, 2]) == [10, 1 + 4 + 4 * 2, 3])
-    // By how many are gone, and which of these were received: 1 + 2 + 4.
+    // Zero, one or two messages have left the queue, and each was received or lost: 1 + 2 + 4 states.
     #expect(try counts(.fifo.losing, sending: [1, 2]) == [7, 7, 3])
-    // A set that loses its only message after n receipts: (it is there, 0 to 3) and (it is gone, 0 to 3).
+    // The only message has been received 0 to 3 times, and is either still in flight or lost.
     #expect(try counts(.growing.losing, sending: [1]) == [8, 1 + 3 + 4, 5])
   }
 
   @Test func duplicating() throws {
-    // The message is there after 0 to 3 receipts, or gone after 1 to 3.
+    // The message is still in flight after 0 to 3 deliveries, or gone after 1 to 3.
     #expect(try counts(.unordered.duplicating, sending: [1]) == [7, 1 + 2 * 3, 4])
     #expect(try counts(.fifo.duplicating, sending: [1]) == [7, 1 + 2 * 3, 4])
-    // In order: 1…1, then 2…2; with i ones and j twos, and where the queue stands.
-    // [1 2] left: i = 0...3; [2] left: i >= 1, i + j <= 3; nothing left: i >= 1, j >= 1, i + j <= 3.
+    // The log has i ones followed by j twos, where i + j <= 3. With the queue [1, 2], j is 0 (4 states). With the queue
+    // [2], i >= 1 (6 states). With an empty queue, i >= 1 and j >= 1 (3 states).
     #expect(try counts(.fifo.duplicating, sending: [1, 2]).first == 4 + 6 + 3)
   }
 
   @Test func duplicatingAndLosing() throws {
-    // There or gone, after 0 to 3 receipts.
+    // The message has been received 0 to 3 times, and is either still in flight or gone.
     #expect(try counts(.unordered.losing.duplicating, sending: [1]) == [8, 1 + 2 * 3 + 4, 4])
   }
 
@@ -214,7 +214,7 @@ import TestSupport
     #expect(titles == ["Initial state", "Receive((value: 5), and it stays)", "Receive(value: 5)"])
   }
 
-  /// Where the order counts, each link has a sequence.
+  /// An ordered network prints one sequence of messages for each link.
   @Test func printing() throws {
     var network = Network<4, Packet<Three, Body>>(.fifo)
     #expect(try text(network) == "[]")
@@ -230,7 +230,7 @@ import TestSupport
     #expect(try text(plain) == "[(value: 2), (value: 1)]")
   }
 
-  /// Order is kept on each link, and only there.
+  /// Messages are ordered within a link, but not across links.
   @Test func links() throws {
     struct State: BitwiseCopyable {
       var network: Network<4, Packet<Three, UInt8>>
@@ -254,7 +254,7 @@ import TestSupport
       }
     }
     let result = try check(system)
-    // Interleavings of two runs of two, by prefix: 1 + 2 + 4 + 6 + 6.
+    // Two links with two messages each have 1 + 2 + 4 + 6 + 6 interleaved prefixes, counted by length.
     #expect(result.holds && result.distinctStates == 19 && result.generatedStates == 19)
   }
 

@@ -4,7 +4,7 @@ import TestSupport
 
 /// Compares logs and queues with arrays.
 @Suite(.timed) struct SequenceTests {
-  /// Padding would make equal entries unequal in their bytes.
+  /// An entry with padding, so equal entries can have different bytes.
   struct Entry: Equatable, Hashable {
     var term: UInt16
     var color: UInt16

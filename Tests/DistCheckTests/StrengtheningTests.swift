@@ -2,7 +2,7 @@ import DistCheck
 import TestSupport
 import Testing
 
-/// A proof has the `Inductive` properties, whichever properties a model checks. A search never has them.
+/// A proof always uses the `Inductive` properties, whichever properties the model selects. A search never checks them.
 @Suite(.timed) struct StrengtheningTests {
   private struct Twins: Specification {
     struct State: BitwiseCopyable { var first = false, second = false }

@@ -10,7 +10,7 @@ import TestSupport
 /// Swift runtime, restores all its bits after they are flipped. They skip bytes that hold only an enum's tag, because
 /// Swift never writes an invalid tag. They also skip list slots, which are always zero beyond the count.
 @Suite(.timed) struct UnusedBytesTests {
-  /// Values of a type, and what to expect of it.
+  /// Fills the unused bytes of each value with garbage, and expects clearing to restore the canonical bytes.
   private func expectCleared<T: BitwiseCopyable>(
     _ values: [T], isPadded: Bool = false, sourceLocation: Testing.SourceLocation = #_sourceLocation
   ) throws {
@@ -41,7 +41,7 @@ import TestSupport
           Issue.record("\(T.self): \(dirty) becomes \(cleared), not \(canonical)", sourceLocation: sourceLocation)
           return
         }
-        // As a part of a state, what is not padding is cleared in place, and the rest is not packed.
+        // In a state, packing skips the padding, and the other unused bytes are cleared in place.
         let words = Packing(layout)
         #expect(words.pack(words.canonical(padded(dirty))) == words.pack(words.canonical(padded(canonical))))
         #expect(words.unpack(words.pack(words.canonical(padded(dirty)))) == padded(canonical))
@@ -50,7 +50,7 @@ import TestSupport
     expectOrder(values, layout, unusedBytes, sourceLocation)
   }
 
-  /// The bytes behind the payloads of enums, and places in lists.
+  /// The offsets that the tests must not corrupt: the tag bytes after enum payloads, and list slots.
   private func fixedBytes(_ layout: Layout) -> Set<Int> {
     func moved(_ layout: Layout, _ distance: Int) -> [Int] { fixedBytes(layout).map { $0 + distance } }
     switch layout.kind {

@@ -4,7 +4,8 @@ import Testing
 
 /// LLVM is told only about functions that a closure has certainly captured.
 struct ClosureInliningTests {
-  /// A place that makes a context with the function `guard`, and what it does with that and the forwarder `loopTA`.
+  /// The IR of a function that captures `guard` in a closure context. The instructions in `use` then use the context
+  /// and the forwarder `loopTA`.
   private func maker(_ use: String, name: String = "actions") -> String {
     """
 
@@ -44,7 +45,7 @@ struct ClosureInliningTests {
   }
 
   @Test(arguments: [
-    // Another context, one from elsewhere, and none that can be seen.
+    // The forwarder is used with a different context, or with no visible context.
     #"call void @add(ptr @"$sloopTA", ptr %4)"#, #"call void @add(ptr @"$sloopTA", ptr null)"#,
     #"store ptr @"$sloopTA", ptr %5, align 8"#,
     // An unknown instruction may have changed the context.
@@ -71,7 +72,7 @@ struct ClosureInliningTests {
     #expect(text.contains("%3 = load ptr, ptr %.fn, align 8"))
   }
 
-  /// The loop of an action calls what it is given; other functions, and calls that say what is to become of them, stay.
+  /// Only the indirect calls in an action's loop get `alwaysinline`, and only if they have no attributes yet.
   @Test func loops() {
     let body = """
       (ptr %0) {

@@ -4,7 +4,7 @@ import Testing
 
 /// Tests which copies are removed from LLVM IR, and which stay because removing them would be observable.
 struct CopyRemovalTests {
-  /// A function that reads an element of an array that lies eight bytes into its argument.
+  /// The IR of a function that reads an element of the array at offset 8 of its argument.
   private func function(
     argument: String = "ptr noalias readonly captures(none) %0", size: Int = 24, alignment: Int = 4,
     between: String = "", name: String = "a (name), \\22 and so on"
@@ -103,7 +103,7 @@ struct CopyRemovalTests {
     #expect(CopyRemoval.apply(to: text) == text)
   }
 
-  /// Only the engine promises to leave a state alone that it hands over by a raw pointer.
+  /// Only the engine guarantees that a state does not change while it is passed by raw pointer.
   @Test(arguments: [(SwiftSymbolTests.loop, true), ("$s20CheckedSpecification15SuccessorBufferV1fyS2iFZ", false)])
   func statesOfTheEngine(name: String, isRemoved: Bool) {
     let text = function(argument: "ptr readonly captures(none) %0", between: "  call void @f()\n", name: name)
@@ -135,7 +135,7 @@ struct CopyRemovalTests {
     #expect(text.contains("  %9 = getelementptr i8, ptr %0, i64 24\n"))
   }
 
-  /// A function that is called with the variable, and how it takes it.
+  /// The IR of a callee that receives the variable. `argument` declares its parameter.
   private func other(taking argument: String) -> String {
     """
 
@@ -160,7 +160,7 @@ struct CopyRemovalTests {
     // The callee or its behaviour is unknown.
     ("%9(i64 1, ptr @f, ptr %2)", "ptr readonly captures(none) %1", 8),
     ("@g(i64 1, ptr %2)", "ptr readonly captures(none) %1", 8),
-    // The place itself is less aligned than the variable.
+    // The source of the copy has a smaller alignment than the variable.
     ("@f(i64 1, ptr %2)", "ptr readonly captures(none) %1", 4),
   ])
   func handedToOthers(call: String, argument: String, alignment: Int) {

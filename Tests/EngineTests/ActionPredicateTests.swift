@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// `enabled` and `taken` in formulas, compared with the guards and effects themselves, written as predicates.
+/// Compares `enabled` and `taken` in formulas with predicates that call the guards and effects directly.
 private enum PlaceKind {}
 private typealias Place = ID<PlaceKind, 3>
 private typealias Level = Bounded<0, 2>
@@ -27,7 +27,7 @@ private struct State: BitwiseCopyable, Equatable {
 private let activeNodes = Scale.size(small: 2, ci: 3)
 private let room = Scale.size(small: 1, ci: 2)
 
-/// Guard and effect of one instance, which know nothing of each other's action.
+/// The guard and effect of one action instance, as plain closures.
 private typealias Instance = (guard: (State) -> Bool, effect: (inout State) -> Void)
 
 private func up(_ node: Place, _ twice: Bool) -> Instance {
@@ -35,7 +35,7 @@ private func up(_ node: Place, _ twice: Bool) -> Instance {
   let isActive: Bool = node.index < activeNodes
   return ({ isActive && $0.level[node].value + rise <= 2 }, { $0.level[node] += twice ? 2 : 1 })
 }
-/// Leads to where `up` does, for one node.
+/// Reaches a state that `up` also reaches, but only for node 0.
 private func jump() -> Instance { ({ $0.level[Place(0)] == 0 }, { $0.level[Place(0)] = 2 }) }
 private func put(_ node: Place) -> Instance {
   ({ $0.bag.count < room && $0.level[node] == 1 }, { $0.bag.insert(node) })
@@ -161,7 +161,7 @@ private func reset(_ node: Place) -> Instance {
     #expect(result.distinctStates > Scale.size(small: 50, ci: 500))
   }
 
-  /// None of them is true or false throughout.
+  /// None of the predicates is always true or always false.
   @Test func differ() throws {
     let names = ["Up", "Jump", "Put", "Drop", "Send", "Receive", "Reset"]
     let result = try check(

@@ -123,7 +123,7 @@ import Testing
     #expect(try find(Work(successor: { _, _ in 2 }))?.place == "action Rest")
   }
 
-  /// A weak hash of a successor cannot tell in which word such a value lies.
+  /// These values fill a whole word, so a weak successor hash would not notice if they moved to another word.
   @Test(arguments: [-1, 1, .min]) func wholeWords(value: Int) throws {
     #expect(try find(Work(mark: { $0.marks[0] = value }))?.place == "action Rest")
   }

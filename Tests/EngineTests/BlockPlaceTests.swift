@@ -9,7 +9,7 @@ import Testing
 @Suite(.timed) struct BlockPlaceTests {
   private typealias Leaf = Bounded<0, 640>
 
-  /// The root leads to all leaves, and each of them to itself.
+  /// The root has a step to every leaf, and each leaf has a self-loop.
   private func system(
     deadlock: Int? = nil, outside: Int? = nil, @PropertiesBuilder<Leaf> properties: () -> Properties<Leaf> = { [] }
   ) -> Sketch<Leaf> {
@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test func everyPlace() throws {
-    // The places at both ends of a block come first.
+    // Tries the positions near block boundaries first.
     let leaves = (1...640).filter { ($0 + 1) % 64 < 4 } + (1...640).filter { ($0 + 1) % 64 >= 4 }
     for leaf in Scale.first(small: 6, ci: 40, of: leaves) {
       let deadlock = try result(system(deadlock: leaf))

@@ -6,8 +6,8 @@ import Testing
 @testable import DistCheckKernel
 import TestSupport
 
-/// Canonical forms of random states over every type that can contain identities, compared with all permutations of
-/// them.
+/// Checks the canonical forms of random states against all their permutations, for every type that
+/// can contain identities.
 @Suite(.timed) struct CanonicalFormTests {
   typealias A = ID<KindA, 3>
   typealias B = ID<KindB, 3>
@@ -21,7 +21,7 @@ import TestSupport
   ) throws {
     let forms = try CanonicalForms<State>(kinds: kinds)
     defer { forms.deallocate() }
-    // A kind of three of which only one permutation is wanted is not permuted.
+    // If `b` is 1, the second kind still has three identities, but they are not permuted.
     let permutations = Permutation.all(a, b).map { b == 1 ? Permutation(a: $0.a, b: [0, 1, 2]) : $0 }
     var generator = SplitMix64(seed: 1)
     let count = Scale.first(30, of: 0..<count).count
@@ -72,7 +72,8 @@ import TestSupport
       Pair<Five.Map<Pair<UInt8, Five>>, Five.Map<Five.Set?>>.self, kinds: [Five.kind], a: 5, b: 1, count: 10)
   }
 
-  /// Where a log names some identities, two states have one key exactly if an exchange of the others makes one of the other.
+  /// If a log names some identities, two states have the same key exactly when they differ by a
+  /// permutation of the other identities.
   @Test func namedIdentities() throws {
     typealias State = Pair<C.Map<Bool>, Pair<C?, C.Map<C?>>>
     let layout = try Layout.of(State.self)
@@ -168,7 +169,7 @@ import TestSupport
     try expectCanonical(A.Map<Network<2, Letter<A>>>.self)
   }
 
-  /// Identities of a kind that is not permuted stay as they are, also one of the same type but another size.
+  /// Identities of other kinds are not permuted, even if their kind differs only in size.
   @Test func otherKinds() throws {
     try expectCanonical(Pair<A.Map<B?>, B.Map<A.Set>>.self, kinds: [A.kind], a: 3, b: 1)
     let forms = try CanonicalForms<Pair<A.Map<UInt8>, C.Map<UInt8>>>(kinds: [C.kind])
@@ -182,7 +183,7 @@ import TestSupport
     #expect(forms.canonical(state) == forms.words(expected))
   }
 
-  // MARK: Counts that are known
+  // MARK: Known counts
 
   /// Binary relations up to isomorphism (OEIS A000595).
   @Test func relationsUpToIsomorphism() throws {
@@ -205,7 +206,8 @@ import TestSupport
     #expect(seen.count == count)
   }
 
-  /// Graphs up to isomorphism (OEIS A000088): among them those whose vertices no refinement tells apart.
+  /// Counts graphs up to isomorphism (OEIS A000088), including graphs whose vertices partition
+  /// refinement cannot distinguish.
   @Test func graphsUpToIsomorphism() throws {
     try expectGraphs(ID<KindA, 5>.self, count: 34)
     if !Scale.isSmall { try expectGraphs(ID<KindA, 6>.self, count: 156) }
@@ -235,8 +237,9 @@ import TestSupport
     #expect(seen.count == count)
   }
 
-  /// Unions of cycles: the same for every vertex, as far as refinement can tell, though some are in shorter cycles. So which
-  /// vertex is set apart matters on several levels. There are as many as ways to write the number as a sum of at least threes.
+  /// In a union of cycles, partition refinement cannot distinguish the vertices, even if the cycles differ in length.
+  /// So the choice of the vertex to individualise matters at several levels. There is one graph for each way to write
+  /// the vertex count as a sum of numbers that are at least 3.
   @Test func unionsOfCycles() throws {
     try expectUnions(ID<KindA, 10>.self, [[10], [7, 3], [6, 4], [5, 5], [4, 3, 3]])
     try expectUnions(

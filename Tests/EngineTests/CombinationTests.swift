@@ -7,7 +7,7 @@ import TestSupport
 
 /// Random small specifications under every combination of strategy, threads, symmetry and storage.
 ///
-/// They are symmetric by construction: a rule is for any node, and looks at others only by how many there are.
+/// They are symmetric by construction: each rule applies to every node, and can only count the other nodes.
 @Suite(.timed) struct CombinationTests {
   @Test(arguments: Scale.first(12, of: 0..<240)) func everyCombination(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
@@ -62,14 +62,14 @@ import TestSupport
     }
   }
 
-  /// States that do not fit in memory: tables of thousands of states in room for hundreds.
+  /// Searches systems with thousands of states, with enough memory for only hundreds.
   @Test(arguments: Scale.first(1, of: 0..<6)) func statesOnDisk(seed: Int) throws {
     let stateCount = Scale.size(small: 6_000, ci: 30_000)
     let fieldCount = Scale.size(small: 2, ci: 4)
     let tableSlots = Scale.size(small: 4_096, ci: 15_000)
 
     var generator = SplitMix64(seed: seed)
-    // Trees of random states share no nodes, and nodes stay in memory. (Trees on disk: the command's tests.)
+    // Random states share no tree nodes, and tree nodes cannot be spilled. The integration tests cover spilled trees.
     var encoding: RandomEncoding
     repeat {
       encoding = RandomEncoding(count: stateCount, fieldCount: fieldCount, using: &generator)
@@ -89,7 +89,7 @@ import TestSupport
     let inMemory = Checker(system, options: SearchOptions(threads: 1)).check()
     for threads in 1...Scale.size(small: 1, ci: 3) {
       var options = SearchOptions(threads: threads, spillFolder: folder)
-      options.thresholds.mostTableSlots = tableSlots  // also where slots are half words
+      options.thresholds.mostTableSlots = tableSlots  // also limits half-word slots
       var result = Checker(system, bounds: Bounds(memory: 160_000), options: options).check()
       if inMemory.distinctStates > tableSlots { #expect(result.spilledBytes > 0, "seed \(seed)") }
       // A state that is found again after it was spilled to disk counts twice in `newStates`.

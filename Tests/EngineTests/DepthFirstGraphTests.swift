@@ -18,7 +18,7 @@ import Testing
 
   static let strategies = [SearchOptions.Strategy.depthFirst, .iterativeDeepening]
 
-  /// 0 to 99 by steps of 1, and from 0 by way of 200 to 50.
+  /// A chain from 0 to 99, with a shortcut from 0 through 200 to 50.
   private func shortcut(@PropertiesBuilder<Int> properties: () -> Properties<Int> = { [] }) -> Sketch<Int> {
     Sketch(
       0,
@@ -47,7 +47,7 @@ import Testing
       #expect(result.holds && result.isComplete)
       #expect(result.distinctStates == last + 1 && result.unexploredStates == 0)
       #expect(result.depth == last + 1)
-      // Under each bound as many states are generated as it allows, and the last bound allows one more than there are.
+      // Each pass generates as many states as its depth bound allows. The last bound exceeds the chain's length by one.
       let passes = (last + 1) * (last + 2) / 2 + last + 1
       #expect(result.generatedStates == (strategy == .depthFirst ? last + 1 : passes))
     }
@@ -83,7 +83,8 @@ import Testing
     #expect(result.properties[0].trace?.steps.map(\.title) == titles)
   }
 
-  /// The first successor first. At the nightly scale, the cube is large enough for the table to grow many times.
+  /// The search explores the first successor first. At the nightly scale, the cube is large enough
+  /// for the table to grow many times.
   @Test func hypercube() throws {
     typealias Corner = ID<Item, 15>.Set
     let dimensions = Scale.size(7, nightly: 15)
@@ -117,7 +118,7 @@ import Testing
     #expect(bounded.distinctStates == 39)
     #expect(bounded.unexploredStates == 2)
     #expect(bounded.depth == 20)
-    // 50 is the third state on its path, 99 the 52nd; 49 is the 50th.
+    // Through the shortcut, state 50 has depth 3 and state 99 has depth 52. State 49 has depth 50.
     #expect(try check(shortcut(), strategy, Bounds(maxDepth: 53)).holds)
     #expect(try check(shortcut(), strategy, Bounds(maxDepth: 52)).verdict == .inconclusive)
     let all = try check(shortcut(), strategy)
@@ -133,7 +134,7 @@ import Testing
     #expect(try check(broken, .iterativeDeepening, Bounds(maxDepth: 12)).verdict == .inconclusive)
   }
 
-  /// The first path that was met, also where the search goes on for long.
+  /// The witness is the first path that reached the goal, even if the search continues long after that.
   @Test func witnesses() throws {
     let system = shortcut { Sometimes("60") { s in s == 60 } }
     #expect(try check(system, .depthFirst, witnesses: ["60"]).properties[0].trace?.steps.count == 61)
@@ -223,7 +224,7 @@ import Testing
   }
 
   @Test func progress() throws {
-    // The search goes on until it has reported. Then its next state violates the property.
+    // The property becomes false only after the search has reported its progress.
     var reports = 0
     let system = Sketch(UInt64(0)) {
       Action("Next", for: Bounded<1, 8>.self) { _, _ in
@@ -244,9 +245,9 @@ import Testing
     #expect(reports > 0)
   }
 
-  // MARK: Faults
+  // MARK: Evaluation errors
 
-  /// The path to a violation leads past an instance that fails in the same state; that it fails is found as well.
+  /// Another action instance has an evaluation error on the path to a violation. The search finds both.
   @Test(arguments: SearchOptions.Strategy.allCases) func violationBesideAFault(strategy: SearchOptions.Strategy) throws
   {
     let system = Sketch(0) {

@@ -64,8 +64,8 @@ import TestSupport
     ).check()
   }
 
-  /// The length of the shortest counterexample to each property, the deadlock last; nil where there is none, or the
-  /// property is a `sometimes`.
+  /// The length of the shortest counterexample to each property, followed by the shortest deadlock. An entry is nil if
+  /// there is no counterexample, or if the property is a `sometimes`.
   private func shortest(_ reference: ReferenceResult) -> [Int?] {
     reference.invariants + reference.steps + reference.isReached.map { _ in nil } + [reference.deadlock]
   }
@@ -166,7 +166,7 @@ import TestSupport
       "\(verdicts)")
   }
 
-  /// The same verdict and the same states as breadth-first search under the same bound.
+  /// Under the same bound, breadth-first search finds the same verdict and the same states.
   @Test func agreesWithBreadthFirst() {
     for seed in Scale.first(15, of: 0..<300) {
       let sample = Sample(seed: seed)

@@ -38,7 +38,7 @@ import TestSupport
     }
   }
 
-  /// More successors than fit into a block, of one state and of many.
+  /// The successors overflow a block, whether they come from one state or from many.
   @Test func systemsWithManySuccessors() {
     for seed in Scale.first(1, of: 0..<60) {
       var generator = SplitMix64(seed: seed)

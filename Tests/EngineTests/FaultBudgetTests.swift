@@ -6,7 +6,7 @@ import Testing
 @Suite(.timed) struct FaultBudgetTests {
   private static let kinds = [FaultKind("a"), FaultKind("b")]
 
-  /// Which instances of an action are faults: all, or those of some ordinals, and of which kind.
+  /// Marks some or all instances of an action as faults of one kind.
   private struct Mark {
     var kind: Int
     var ordinals: Set<Int>?
@@ -118,7 +118,7 @@ import Testing
               && zip(Self.kinds, limits).allSatisfy { kind, limit in
                 taken.count { $0 == kind } <= limit
               }, label)
-          // The same execution is one of the system without a budget.
+          // The trace must also replay on the system without a fault budget.
           #expect((try? Checker(random.system).replay(trace.token))?.trace.steps.count == trace.steps.count, label)
         }
       }

@@ -12,7 +12,7 @@ private enum Kind: CaseIterable {
   case overflow, inlineArrayIndex, arrayIndex, failedPrecondition, division, missingValue, fullLog, badIdentity, memory,
     recursion
 
-  /// Fails unless the number is small; the number comes from the state, so that the compiler knows nothing of it.
+  /// Traps unless `number` is small. The number comes from the state, so the compiler cannot predict it.
   @inline(never)
   func happen(_ number: Int) {
     guard number >= 3 else { return }
@@ -51,7 +51,8 @@ nonisolated(unsafe) private var sink = 0
 
 /// An evaluation error in a specification is reported, and the process survives.
 @Suite(.timed) struct FaultTests {
-  /// The runtime tracks an access to a property of a class on the stack. If it outlived a failure, the next one would conflict.
+  /// The Swift runtime records each access to a class property on the stack. An access that stayed open after an
+  /// evaluation error would conflict with the next access.
   @Test func failureEndsTheAccessesInProgress() {
     final class Box { var number = 0 }
     @inline(never) func change(_ number: inout Int, fails: Bool) {
@@ -63,7 +64,7 @@ nonisolated(unsafe) private var sink = 0
     #expect(box.number == 3)
   }
 
-  /// Counts to 4; the fault happens where the counter is 3.
+  /// Checks a system that counts to 4, and has an evaluation error when the counter is 3.
   private func check(
     guards: @escaping (Int, Int) -> Void = { _, _ in },
     effects: @escaping (Int, Int) -> Void = { _, _ in }, invariant: @escaping (Int) -> Void = { _ in },
@@ -109,7 +110,7 @@ nonisolated(unsafe) private var sink = 0
     }
     let system = try specification.lowered()
     let result = Checker(system).check()
-    // There is one path only, so every way to search finds the same.
+    // There is only one path, so every strategy gives the same result.
     for strategy in [SearchOptions.Strategy.depthFirst, .iterativeDeepening] {
       let other = Checker(system, options: SearchOptions(strategy: strategy)).check()
       #expect(other.verdict == result.verdict, "\(strategy)")
@@ -142,7 +143,7 @@ nonisolated(unsafe) private var sink = 0
       #expect(trace.steps.last?.state == nil, "\(kind)", sourceLocation: sourceLocation)
       #expect(replay.fault?.message == kind.message, "\(kind)", sourceLocation: sourceLocation)
     }
-    // Another search in the same process.
+    // The process can still run another search.
     #expect(try DistCheck.check(chain(to: 300)).distinctStates == 301, sourceLocation: sourceLocation)
   }
 
@@ -216,7 +217,8 @@ nonisolated(unsafe) private var sink = 0
     }
   }
 
-  /// One node goes to 1 and then fails at 2, in the property or in the action. Its representative is another node.
+  /// A node counts to 2, where the property or the action traps. In the canonical state, a different
+  /// node has that count.
   private struct Climbers: Specification {
     var failsInAction = false
     typealias Node = ID<Kind, 3>

@@ -127,11 +127,11 @@ import TestSupport
     try expect(cube, distinct: corners, generated: 1 + 2 * edges, depth: dimensions + 1)
   }
 
-  /// Enough states with the same first word for some to agree in the few bits of the hash that the table holds, too.
+  /// So many states share their first word that some also share the few hash bits that the table stores.
   @Test(arguments: [SearchOptions.Storage.full, .compact])
   func statesThatDifferInTheirSecondWord(storage: SearchOptions.Storage) throws {
     struct Pair: BitwiseCopyable { var first: UInt64 = 0, second: UInt64 = 0 }
-    // 1 + 8 + … + 8^3, or up to 8^5.
+    // The number of inner nodes is 1 + 8 + … + 8^3. In CI, the sum continues to 8^5.
     let parents = Scale.size(small: 585, ci: 37_449)
     let tree = Sketch(Pair()) {
       Action("Child", for: Bounded<1, 8>.self) { s, _ in

@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckRuntime
 @testable import DistCheckSearch
 
-/// The table of the compact store against a dictionary, for keys of every length.
+/// Compares the compact store's hash table with a dictionary, for every key length.
 @Suite(.timed) struct KeyTableTests {
   private func table(_ size: KeyTable.Size, attempts: Int = 8) throws -> KeyTable {
     var thresholds = StorageThresholds()
@@ -13,7 +13,7 @@ import Testing
     return try KeyTable(size, thresholds)
   }
 
-  /// Whether a table has these keys and no others, asked by slot, by key, and by block.
+  /// Whether the table contains exactly these keys, whether it is read by slot, by key or by block.
   private func holds(_ table: KeyTable, _ labels: [UInt64: UInt64], trying others: [UInt64] = []) -> Bool {
     guard table.filter({ $0 != 0 }).sorted() == labels.map({ $1 << 56 | $0 }).sorted() else { return false }
     let block = SuccessorBlock(stateWords: 1, width: 1, memoWidth: 0)
@@ -35,11 +35,11 @@ import Testing
     }
   }
 
-  /// From one line on, through every size, and from whole words to half words.
+  /// Grows the table from one cache line through every size, including the switch to half-word slots.
   @Test(arguments: [1, 2, 8]) func growing(attempts: Int) throws {
     var halvings = 0
     var listed = 0
-    // At scale 1, every fifth length.
+    // At scale 1, only every fifth key length is tested.
     let lengths = (1...56).sorted { (($0 + 4) % 5, $0) < (($1 + 4) % 5, $1) }
     let chosen: [Int] = Scale.isSmall ? [11, 26, 56] : Scale.first(12, of: lengths)
     let insertions = UInt64(Scale.size(small: 600, ci: 4000))
@@ -82,7 +82,7 @@ import Testing
     }
   }
 
-  /// Hashes on both sides of the borders between lines, with the longest remainders, and more of them than their lines hold.
+  /// Overfills adjacent cache lines with hashes that are close to their boundary and have the longest remainders.
   @Test(arguments: [21, 22, 30, 36]) func crowdedLines(bits: Int) throws {
     let permutation = KeyPermutation(bits: bits)
     let least = QuotientSlots.leastSlots(hashBits: bits)

@@ -25,7 +25,7 @@ import TestSupport
     table.goals = []
     table.mayStop = table.mayStop.map { _ in true }
     table.fairness = radices.map { .random(parameters: $0.count, using: &generator) }
-    // At most eleven conditions or so.
+    // Limits the system to about eleven fairness conditions.
     for action in 2..<radices.count {
       if case .each(let parameters) = table.fairness[action].scope, parameters.isEmpty {
         table.fairness[action] = table.fairness[action].each(0)
@@ -72,7 +72,7 @@ import TestSupport
     if generator.chance(0.7) { table.isOutside = table.isOutside.map { _ in false } }
   }
 
-  /// Takes out the steps that change some bits in one of the two directions.
+  /// Removes steps so that some bits change in only one direction.
   private func makeBitsOneWay<State: Numbered>(
     _ type: State.Type, _ table: inout TableSystem, using generator: inout SplitMix64
   ) throws {
@@ -169,10 +169,10 @@ import TestSupport
           }
           continue
         }
-        // The engine also looks for what is shorter than anything in the product.
+        // The engine can find a shorter lasso than the reference, which searches only the product graph.
         #expect(trace.steps.count - 1 <= expected ?? 0, label)
         expectExecution(trace, table, radices: TableSpecification<State>.radices, seed: seed) { values[$0] }
-        // The formula itself says that it is violated.
+        // Evaluating the formula directly on the lasso must confirm the violation.
         let numbers = trace.steps.map { step in values.firstIndex { $0 == step.state }! }
         var letters = zip(numbers, numbers.dropFirst()).map { graph.letter($0, $1) }
         if loop == numbers.count - 1 {
@@ -184,7 +184,7 @@ import TestSupport
         }
         #expect(!property.formula.holds(stem: Array(letters[..<loop]), loop: Array(letters[loop...])), label)
         try expectExclusions(result, trace, system, label)
-        // And the token stands for the same behaviour.
+        // The token must replay the same behaviour.
         let replay = try Checker(system).replay(try #require(ReplayToken(trace.token.description)))
         #expect(replay.violated.contains("temporal \(index)"), label)
         #expect(replay.trace.steps.count == trace.steps.count && replay.trace.loop == loop, label)
@@ -209,7 +209,7 @@ import TestSupport
       let graph = LivenessGraph(copy, temporal, radices: TableSpecification<Narrow>.radices)
       return LivenessReference(graph, temporal.formula).shortest() == nil
     }
-    // Groups have no description of their own here.
+    // The code below cannot recognise fairness groups in the report.
     guard table.fairness.allSatisfy({ $0.group == nil }) else { return }
     let least: [Fairness] = table.fairness.enumerated().map { action, fairness in
       let mine = needs.filter { $0.contains("fairness of \(action)") || $0.contains("fairness of each \(action)") }
@@ -230,7 +230,7 @@ import TestSupport
     }
   }
 
-  /// The same for a graph whose assumptions are of actions.
+  /// Checks the reported fairness assumptions against a graph in which each assumption belongs to an action.
   private func expectNeeds(
     _ property: CheckResult.Property, _ graph: LivenessGraph, _ formula: LTL, _ label: Comment
   ) throws {
@@ -271,7 +271,7 @@ import TestSupport
     }
   }
 
-  // The ranges begin shortly before seeds that notice faults of Tests/Scripts/Mutation/seed-engine-faults.
+  // The ranges begin shortly before seeds that detect the seeded bugs of Tests/Scripts/Mutation/seed-engine-faults.
   @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 25..<625, smallCount: 20) }
   @Test func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
   @Test func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
@@ -280,7 +280,7 @@ import TestSupport
     try compare(ManyWords.self, seeds: 1800..<2250, hasOneWayBits: true)
   }
 
-  /// Symmetry, where steps of several actions lead to different states of one orbit.
+  /// Tests symmetry reduction when several actions lead to different states of the same orbit.
   @Test(arguments: Scale.first(1, of: 0..<4)) func ruledRegisters(batch: Int) throws {
     var found = (violated: 0, holds: 0)
     for seed in Scale.first(small: 6, ci: 64, of: batch * 100..<batch * 100 + 100) {
@@ -315,7 +315,7 @@ import TestSupport
     if !Scale.isSmall { #expect(min(found.violated, found.holds) > Scale.size(1, nightly: 4), "\(found)") }
   }
 
-  /// Symmetry, many messages that are each fair, and all that can be combined.
+  /// Combines symmetry and per-message fairness with the other search options.
   @Test(arguments: Scale.first(1, of: 0..<4)) func ruledNodes(batch: Int) throws {
     var found = (violated: 0, holds: 0)
     for seed in Scale.first(small: 2, ci: 12, of: batch * 40..<batch * 40 + 40) {

@@ -11,7 +11,7 @@ extension LivenessGraph {
 
   /// The graph of a system, by exploring it state by state.
   ///
-  /// Instances that are each fair are told apart by their arguments.
+  /// Under per-instance fairness, the arguments identify the instance.
   init(_ system: TransitionSystem, _ property: TemporalProperty) {
     let packing = system.packing
     let scan = SuccessorScan(system)

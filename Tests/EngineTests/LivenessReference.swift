@@ -4,7 +4,7 @@ import DistCheckTemporal
 /// A system as an explicit graph, with the conditions of fairness that its steps satisfy.
 struct LivenessGraph {
   struct Edge {
-    /// nil for a state that is not explored.
+    /// The successor state, or nil if that state is not explored.
     var target: Int?
     var condition: Int?
   }
@@ -12,7 +12,7 @@ struct LivenessGraph {
   var initial: [Int]
   /// For each state: all instances that change it.
   var edges: [[Edge]]
-  /// Indexed by condition.
+  /// The strength of each fairness condition.
   var strengths: [Fairness.Strength?]
   /// The action that each condition belongs to, if known.
   var actions: [String] = []
@@ -69,7 +69,7 @@ struct LivenessReference {
 
   /// The number of steps of a shortest lasso, stem and loop together; nil when there is none.
   func shortest() -> Int? {
-    // Depths of states, then of nodes: a node is entered in a state at no cost.
+    // Computes the depths of the states, and then of the product nodes. Entering the automaton takes no step.
     var depths: [Node: Int] = [:]
     var stateDepths: [Int: Int] = [:]
     var level = Array(Set(graph.initial))
@@ -154,7 +154,7 @@ struct LivenessReference {
 // MARK: Graphs
 
 extension LivenessGraph {
-  /// The graph of a table, and the assumptions of fairness in it: by condition, which one it belongs to.
+  /// Builds the graph and the fairness conditions of a table system.
   init(_ table: TableSystem, _ property: TemporalTable, radices: [[Int]]) {
     var conditions: [[Int]: Int] = [:]
     var strengths: [Fairness.Strength?] = []
@@ -169,10 +169,10 @@ extension LivenessGraph {
         digits.append(rest % radix)
         rest /= radix
       }
-      // Groups have all members of one strength, and are of actions or of single values.
+      // All grouped actions of the same strength form one group. It has one condition, or one per parameter value.
       var key = fairness.group == nil ? [action, 0, 0] : [-1, strength == .weak ? 0 : 1, 0]
       if case .each(let parameters) = fairness.scope {
-        // A group is of the values of parameters, wherever its members have them.
+        // In a group, only the values of the parameters matter, not their positions.
         if fairness.group == nil { key[2] = 1 + parameters.reduce(0) { $0 * 10 + $1 + 1 } }
         key += parameters.isEmpty ? digits : parameters.map { digits[$0] }
       }

@@ -3,8 +3,8 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// A walker on a ring who may step back, and whose every step forward is fair by itself: more conditions than a word has
-/// bits.
+/// A walker on a ring who may step back. Each forward step has its own fairness condition, so the
+/// conditions do not fit in one word.
 private struct Walk<let places: Int>: Specification {
   enum Kind {}
   typealias Place = Bounded<0, places>
@@ -37,7 +37,7 @@ private struct Walk<let places: Int>: Specification {
   }
 }
 
-/// The same, with the step forward in a message, so that conditions become known as the messages are met.
+/// Like `Walk`, but messages carry the forward steps, so the search discovers the fairness conditions as it runs.
 private struct Relay: Specification {
   typealias Place = Bounded<0, 149>
 
@@ -86,7 +86,7 @@ extension Bounded: NetworkMessage {}
     return try #require(try check(model).properties.first { $0.name == "home" })
   }
 
-  /// Generalised acceptance: nothing is multiplied out, and sets are wider than a word.
+  /// Generalised Büchi acceptance handles more conditions than a word has bits, without multiplying the states.
   @Test func manyConditions() throws {
     #expect(try verdict(Walk<149>.models, "strong").verdict == .holds)
     let weak = try verdict(Walk<149>.models, "weak")
@@ -105,7 +105,7 @@ extension Bounded: NetworkMessage {}
     #expect(weak.temporal?.excludedBy.contains { $0.hasPrefix("strong fairness of") && $0.contains("Receive") } == true)
   }
 
-  /// What cannot be checked is refused also without a model.
+  /// A specification that cannot be checked is refused even if it is used without a model.
   @Test func refused() {
     struct Wrong: Specification {
       var parameter = 0

@@ -10,7 +10,7 @@ import Testing
 @Suite(.timed, .serialized) struct LookUpTests {
   private static let mask: UInt64 = (1 << 56) - 1
 
-  /// Keys are found where a table has them, whatever its size and however full it is.
+  /// A lookup finds every stored key, whatever the table's size and load.
   @Test(arguments: [false, true]) func entries(portably: Bool) {
     ce_work_portably(portably)
     defer { ce_work_portably(false) }
@@ -35,7 +35,7 @@ import Testing
     }
   }
 
-  /// Each key is known, a repeat of an earlier one, or looked for.
+  /// Each key is classified in exactly one way: as known, as a duplicate of an earlier key, or as needing a lookup.
   @Test func keys() {
     var generator = SplitMix64(seed: 2)
     var recent = [UInt64](repeating: 0, count: Int(CE_RECENT_KEYS))
@@ -65,7 +65,7 @@ import Testing
         #expect([label != 0, isUnknown.contains(place), first != nil].count { $0 } == 1)
         if let first { #expect(first < place && keys[first] == key && key != .max && isUnknown.contains(first)) }
       }
-      // The memory of places is large enough for blocks of few keys: there, no repeat is looked for.
+      // With so few distinct keys, every duplicate is recognised, so no key is looked up twice.
       if range < 3 { #expect(Set(keys.filter { $0 != .max }).count >= isUnknown.count { keys[$0] != .max }) }
     }
   }
@@ -78,7 +78,7 @@ import Testing
 
     func isSet(_ bit: Int, in numbers: ce_numbers) -> Bool { (bit < 64 ? numbers.low : numbers.high) &>> bit & 1 == 1 }
     func randomBits() -> ce_numbers {
-      // Neighbours make long runs, also across the borders of words.
+      // Adjacent bits form long runs, which can cross word boundaries.
       let start = Int.random(in: 0...64, using: &generator)
       let candidates = generator.chance(0.5) ? Array(start..<start + 64) : (0..<128).shuffled(using: &generator)
       var bits = ce_numbers()
@@ -102,7 +102,7 @@ import Testing
     }
   }
 
-  /// Successors are packed the same, whether all of their words are looked at or those that have changed.
+  /// Packing only the changed words of a successor gives the same result as packing all its words.
   @Test(arguments: [false, true]) func packing(portably: Bool) {
     ce_work_portably(portably)
     defer { ce_work_portably(false) }

@@ -67,7 +67,7 @@ import TestSupport
     }
     if !Scale.isSmall { #expect(violated > Scale.share(of: 50)) }
     if Self.roomy.contains(lossy) { #expect(known == seeds.count) }
-    // With 8 bits there is little to compare a state with in a table that is nearly empty.
+    // Only the bit array must omit states. Even 8-bit hashes rarely collide in a nearly empty table.
     if case .bitstate(16) = lossy, Scale.isNightly { #expect(omitted > 5, "\(omitted)") }
   }
 
@@ -138,7 +138,7 @@ import TestSupport
     }
   }
 
-  /// At the nightly scale, the table is added to several times, and the log is long enough to be read from disk.
+  /// At the nightly scale, the table grows several times, and the log is long enough to be read from disk.
   @Test(arguments: [SearchOptions.Lossy.hashCompaction(bits: 31), .bitstate(bytes: 1 << 26)])
   func longWay(lossy: SearchOptions.Lossy) throws {
     let depth = Scale.size(300, nightly: 3_000)

@@ -15,7 +15,7 @@ extension TableSystem {
     let stuck = late(0.2)
     let outside = late(0.3)
     let steps: [[Int?]] = (0..<stateCount).map { state in
-      // Not 127 levels back: coverage would take that for a step to the next level.
+      // Avoids steps that go back 127 levels, which the coverage counts would mistake for steps to the next level.
       let ahead = 1...reach[state / 100]
       let back = max(0, state - 100)...state
       let targets =
@@ -30,7 +30,7 @@ extension TableSystem {
   }
 }
 
-/// Deep levels that one worker passes by itself, compared with the naive search.
+/// Compares the engine with the naive search on deep, narrow levels, which a single worker explores.
 @Suite(.timed) struct NarrowLevelTests {
   private let workspace: Workspace
 
@@ -66,7 +66,7 @@ extension TableSystem {
     }
   }
 
-  /// With a disk, deep levels are kept as copies. These stay in memory, go to disk occasionally, or go there at once.
+  /// With a spill folder, the search keeps copies of deep levels. They are spilled never, occasionally or immediately.
   @Test(arguments: Scale.first(small: 1, ci: 2, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: Scale.size(1200, nightly: 4000), fieldCount: 2 + seed % 5, using: &generator)

@@ -22,7 +22,7 @@ struct Permutation {
   }
 }
 
-/// A type whose values are permuted by its own operations: the reference for what the engine does with bytes.
+/// A type that permutes its own identities. It is the reference for the engine, which permutes bytes.
 protocol Permutable: BitwiseCopyable {
   static func random(using generator: inout SplitMix64) -> Self
   func permuted(_ permutation: Permutation) -> Self
@@ -153,7 +153,7 @@ extension Packet: Permutable where Node: Permutable, Body: Permutable {
   }
 }
 
-/// Two things in one state, of any types.
+/// A state with two fields of any types.
 struct Pair<First: Permutable, Second: Permutable>: Permutable {
   var first: First
   var second: Second
@@ -194,7 +194,7 @@ enum Choice<First: Permutable, Second: Permutable>: Permutable {
   }
 }
 
-/// Messages on links that are sets of sender and receiver, or all on the same.
+/// A message whose link depends only on its receiver.
 struct Letter<Body: Permutable>: NetworkMessage, Permutable {
   var body: Body
   var to: ID<KindA, 3>
@@ -207,7 +207,7 @@ struct Letter<Body: Permutable>: NetworkMessage, Permutable {
   }
 }
 
-/// A finite type of the specification's own, that contains identities.
+/// A user-defined finite type that contains identities.
 struct Edge: Finite, Permutable {
   var from: ID<KindA, 3>
   var to: ID<KindA, 3>
@@ -249,7 +249,7 @@ struct CanonicalForms<State: BitwiseCopyable> {
 
   func masked(_ words: [UInt64]) -> [UInt64] { zip(words, symmetry.mask).map { $0 & $1 } }
 
-  /// The significant bits of the canonical form, made from a value with garbage behind it.
+  /// The significant bits of the canonical form, made from a value with garbage after its last byte.
   func canonical(_ value: State) -> [UInt64] {
     var words = words(value)
     if layout.size % 8 != 0 { words[words.count - 1] |= 0xA5C3_9669_3C5A_F00F << UInt64(layout.size % 8 * 8) }

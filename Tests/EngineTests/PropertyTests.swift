@@ -196,7 +196,7 @@ import Testing
 
   // MARK: Constraint
 
-  /// Counts without end, cut off after 5.
+  /// An endless counter, which the state constraint limits to 5.
   private func constrained(@PropertiesBuilder<Int> _ properties: () -> Properties<Int>) -> Sketch<Int> {
     Sketch(
       0, constraint: { $0 <= 5 }, mayStop: { _ in false },
@@ -210,7 +210,7 @@ import Testing
   }
 
   @Test func stateOutsideTheConstraintIsNeitherCountedNorExplored() throws {
-    // Nothing is enabled in 6: were it explored, it would be a deadlock.
+    // State 6 has no enabled action, so exploring it would report a deadlock.
     let result = try check(constrained { Always("at most 6") { s in s <= 6 } })
     #expect(result.holds)
     #expect(result.distinctStates == 6)

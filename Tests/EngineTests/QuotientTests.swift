@@ -16,7 +16,7 @@ import Testing
     struct State: BitwiseCopyable {
       var phase = Node.Map<Phase>(0)
       var holder: Node?
-      /// Those that have come to phase 2 since all had.
+      /// The nodes that have reached phase 2 since the set was last full.
       var served = Node.Set()
       var mail = Network<2, Packet<Node, Bool>>(.unordered)
     }
@@ -81,7 +81,7 @@ import Testing
     var specification = Passing()
     specification.rules = (0..<pick([3, 4, 5])).map { number in
       let strength = pick([Fairness.weak, .weak, .strong])
-      // The first three rules take a node round.
+      // The first three rules cycle a node through its phases.
       let next = Passing.Phase(number < 3 ? (number + 1) % 3 : pick([0, 1, 2]))
       return Passing.Rule(
         phases: (Passing.Phase(number % 3), pick([nil, nil, nil, nil, 0, 1]), next),
@@ -126,7 +126,7 @@ import Testing
     #expect(found.holds > 0 && found.cycles > 0 && found.dependsOnEach >= Scale.size(0, nightly: 40), "\(found)")
   }
 
-  /// The instances are numbers, which an exchange of identities leaves as they are.
+  /// The action parameters are numbers, so permuting the identities does not change them.
   struct Numbered: Specification {
     enum Kind {}
     typealias Node = ID<Kind, 2>

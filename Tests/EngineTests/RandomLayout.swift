@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 
 extension Layout {
-  /// A layout of any kind but those that need functions of a compiled type.
+  /// A random layout. Kinds that need the functions of a compiled type are excluded.
   static func random(using generator: inout SplitMix64, nesting: Int = 2) -> Layout {
     switch Int.random(in: 0...(nesting > 0 ? 7 : 3), using: &generator) {
     case 0, 1:
@@ -101,7 +101,7 @@ struct RandomEncoding {
   let words: [[UInt64]]
   /// The bits that belong to a part of the state.
   let mask: [UInt64]
-  /// By a hash of its words, the number of each state.
+  /// Maps the hash of each state to its number.
   private let numbers: [UInt64: Int]
 
   /// - Parameter count: How many states are wanted; there are fewer when the layout does not have so many values.
@@ -130,7 +130,7 @@ struct RandomEncoding {
     return words
   }
 
-  /// The state with all other bits set at random: the engine must not see them.
+  /// The state with random values in its unused bits, which the engine must ignore.
   func littered(_ number: Int, seed: Int) -> [UInt64] {
     var generator = SplitMix64(seed: seed)
     var state = words[number]
@@ -156,7 +156,7 @@ struct RandomEncoding {
     return number
   }
 
-  /// One to one in each word, so states that differ in a single word never have the same hash.
+  /// The hash is injective in each word, so states that differ in a single word never have the same hash.
   private static func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
     let product = (hash ^ word) &* 0x9E37_79B9_7F4A_7C15
     return product ^ product >> 29
@@ -164,7 +164,8 @@ struct RandomEncoding {
 }
 
 extension TransitionSystem {
-  /// The tables as a system of the engine; names are numbers, `always 0`, `step 0`, `sometimes 0`.
+  /// Converts the tables to a transition system. Its properties are named `always 0`, `step 0`,
+  /// `sometimes 0` and so on.
   init(_ table: TableSystem, _ encoding: RandomEncoding) {
     let location = SourceLocation(file: "Tests", line: 0)
     let actions = table.actions.enumerated().map { index, successors in

@@ -1,8 +1,7 @@
 import DistCheckEngine
 import TestSupport
 
-/// Small random systems of processes that share a few variables: unlike random tables, they have steps that do not touch each
-/// other.
+/// Small random systems of processes that share a few variables: unlike random tables, they have independent steps.
 struct RandomProcesses {
   /// A step is enabled where each of its conditions allows the value of a variable, and then sets some variables.
   struct Rule {
@@ -192,7 +191,7 @@ extension RandomProcesses {
     }
     relation.conflicts = members.map { _ in none }
     relation.enablers = relation.conflicts
-    // By instance and state, the number of the next state.
+    // The successor's number, indexed by instance and state.
     let next = instances.map { instance in
       (0..<1 << (2 * variables)).map { number in
         switch outcome(instance.action, instance.ordinal, in: state(number)) {

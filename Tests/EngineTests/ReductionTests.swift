@@ -6,7 +6,7 @@ import TestSupport
 
 /// Compares reduced and full searches of random systems. Step dependencies are computed by brute force.
 @Suite(.timed) struct ReductionTests {
-  /// Six actions of four processes.
+  /// The successor limit for six actions with four processes each.
   private static let mostSuccessors = 24
 
   /// Blocks that hold the successors of one state, or hardly more.
@@ -15,7 +15,7 @@ import TestSupport
       var options = SearchOptions(threads: 1 + sources % 2, storage: successors == 24 ? .compact : .full)
       options.searchThresholds.sources = sources
       options.searchThresholds.successors = successors
-      // The last gives up choosing soon.
+      // The last configuration abandons the reduction early.
       if successors == 40 { options.searchThresholds.reductionTrial = 0 }
       return ("blocks of \(sources) states and \(successors) successors", options)
     }
@@ -117,7 +117,8 @@ import TestSupport
     #expect(Checker(system).check().verdict == .violated)
   }
 
-  /// Levels whose labels are used again: a process that goes round forever, and one that can wait.
+  /// The paths are long enough for depth labels to be reused. One process cycles forever, and the
+  /// other can be postponed.
   @Test func longPaths() {
     let cycles: [(Int, Int)] = [(120, 0), (127, 0), (128, 0), (300, 0), (300, 173), (300, 172), (600, 600 - 254)]
     for (length, back) in Scale.first(small: 3, ci: cycles.count, of: cycles) {
@@ -135,7 +136,7 @@ import TestSupport
     }
   }
 
-  /// A number that goes up and back forever, and one that goes up to 2, where something is wrong.
+  /// A system with two counters. One cycles forever, and the other causes a violation when it reaches 2.
   private func counters(_ length: Int, back: Int) -> TransitionSystem {
     func number(_ name: String, _ offset: Int, _ count: Int) -> Layout.Field {
       Layout.Field(

@@ -101,7 +101,7 @@ import TestSupport
     for other in [try system(name: "Plus"), try chain(to: 5).lowered()] {
       #expect(throws: ReplayFailure.otherSystem) { try Checker(other).replay(token) }
     }
-    // Properties do not change what the choices mean.
+    // Changing a property does not invalidate the token.
     #expect(try Checker(try system(goal: 1000)).replay(token).violated.isEmpty)
   }
 

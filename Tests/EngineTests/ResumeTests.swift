@@ -26,7 +26,7 @@ import TestSupport
     if !Scale.isSmall { #expect(rounds > 60, "searches are hardly ever resumed") }
   }
 
-  /// A level full of witnesses, of which the least is found before or after the search is given up there.
+  /// The search is aborted in a level with many witnesses, before or after it finds the least witness.
   @Test func witnesses() throws {
     for seed in Scale.first(10, of: 0..<40) {
       var generator = SplitMix64(seed: seed)
@@ -41,7 +41,7 @@ import TestSupport
     }
   }
 
-  /// More levels than labels tell apart, which are written down one by one. With a disk, they go there occasionally.
+  /// There are more levels than depth labels, so the search records each level. With a spill folder, some are spilled.
   @Test(arguments: [nil, 1 << 30]) func deepLevels(memory: Int?) throws {
     var thresholds = StorageThresholds()
     thresholds.itemShare = 1 << 18
@@ -57,8 +57,8 @@ import TestSupport
     #expect(rounds > Scale.share(of: 40), "searches are hardly ever gone on with")
   }
 
-  /// Deep levels, new cuts, and items and states on disk, all in one search. In the small form, only items go to
-  /// disk.
+  /// One search combines deep levels, tree reshaping, and spilled frontier entries and states. The small form spills
+  /// only frontier entries.
   @Test(arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let stateCount = Scale.size(small: 800, ci: 6000)
@@ -71,7 +71,7 @@ import TestSupport
       TransitionSystem(table, encoding), "seed \(seed)", thresholds, memory: 1 << 30, using: &generator)
   }
 
-  /// Trees are cut again in the deep level in which the search was given up.
+  /// The trees are reshaped in the deep level in which the search was aborted.
   @Test func newCutsInDeepLevels() throws {
     // A chain of 130 states, then a level of 30, and one of 600.
     let steps: [[Int?]] = (0..<760).map { state in
@@ -96,7 +96,7 @@ import TestSupport
     }
   }
 
-  /// With temporal properties, and under symmetry.
+  /// Resumes searches that use temporal properties and symmetry reduction.
   @Test(arguments: Scale.first(1, of: (0..<6).reversed())) func ruledNodes(batch: Int) throws {
     var rounds = 0
     for seed in (batch * 12)..<(batch * 12 + 12) {
@@ -116,7 +116,7 @@ import TestSupport
     #expect(rounds > 20, "searches are hardly ever gone on with")
   }
 
-  /// A cycle of which a resumed search sees only a part, in which some bits seem to change in one direction only.
+  /// A resumed search sees only part of a cycle. In that part, some bits seem to change in only one direction.
   @Test func cycleAcrossCheckpoints() throws {
     struct Ring: Specification {
       struct State: BitwiseCopyable { var place: Bounded<0, 11> = 0 }
@@ -141,7 +141,8 @@ import TestSupport
     var rounds = 0
     for seed in Scale.first(2, of: 0..<8) {
       var generator = SplitMix64(seed: seed)
-      // Trees of random states share no nodes, and nodes stay in memory: only states of less than 56 bits.
+      // Random states share no tree nodes, and tree nodes cannot be spilled. So this uses only states
+      // of fewer than 56 bits.
       var system: TransitionSystem
       repeat {
         let encoding = RandomEncoding(count: 8000, fieldCount: 2, using: &generator)
@@ -156,7 +157,7 @@ import TestSupport
     #expect(rounds > Scale.share(of: 12), "searches are hardly ever gone on with")
   }
 
-  /// A search may be resumed without checkpoints and without a folder. What is on disk is trees all the same.
+  /// The spilled states are tree-compressed, even if the search resumes without checkpoints or a spill folder.
   @Test(arguments: Scale.first(1, of: 0..<4)) func treesStayTrees(seed: Int) throws {
     let folder = workspace.folder.path
     var generator = SplitMix64(seed: seed)

@@ -2,7 +2,7 @@ import DistCheck
 import DistCheckTemporal
 import TestSupport
 
-/// Four nodes, each in one of three phases, in a group or not, one of them perhaps the leader.
+/// Four nodes that follow random rules. Each has one of three phases and may be in a group. At most one is the leader.
 struct RuledNodes: Specification {
   enum Kind {}
   typealias Node = ID<Kind, 4>
@@ -12,7 +12,7 @@ struct RuledNodes: Specification {
     var phase = Node.Map<Phase>(.idle)
     var group = Node.Set()
     var leader: Node? = nil
-    /// Messages: who asks whom.
+    /// The requests in flight between the nodes.
     var asks = Network<3, Packet<Node, Bool>>(.unordered)
   }
 

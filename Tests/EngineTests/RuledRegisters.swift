@@ -2,8 +2,8 @@ import DistCheck
 import DistCheckTemporal
 import TestSupport
 
-/// Three registers, each with one of three interchangeable values, and a flag. Most states have successors that differ only
-/// in which value is which: different states of one orbit.
+/// Three registers, each with one of three interchangeable values, and a flag. Most states have successors that differ
+/// only by a permutation of the values, and so share an orbit.
 struct RuledRegisters: Specification {
   enum Kind {}
   typealias Value = ID<Kind, 3>

@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// The engine is given something wrong, and has to notice it.
+/// The engine must detect input that breaks its assumptions.
 @Suite(.timed) struct SafeguardTests {
   struct Late: BitwiseCopyable {
     var flag = false, isDone = false

@@ -5,14 +5,14 @@ import Testing
 @testable import DistCheckSearch
 import TestSupport
 
-/// A graph without any order: from each place, `ways` steps lead to places that a hash names.
+/// A pseudorandom graph. Each place has `ways` successors, which a hash function chooses.
 private struct Maze: Specification {
   typealias Place = Bounded<0, 2999>
   typealias Way = Bounded<0, 3>
 
   var seed = 0
   var ways = 1
-  /// Steps lead no further back than so many places.
+  /// The largest number of places that a step can go back.
   var back = 0
 
   struct State: BitwiseCopyable { var place: Place = 0 }

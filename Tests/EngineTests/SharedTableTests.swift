@@ -24,7 +24,7 @@ private struct Clocks: Specification {
 
 /// Several workers share one transition cache. They run in this process, so that the thread sanitizer sees them.
 @Suite(.timed) struct SharedTableTests {
-  /// - Parameter reads: How many clocks each action admits to reading.
+  /// - Parameter reads: How many clocks each action declares that it reads.
   private func search(limit: Int, _ thresholds: TableThresholds, reads: [Int] = [1, 2]) throws -> CheckResult {
     try checker(limit: limit, thresholds, reads: reads).check()
   }
@@ -69,7 +69,7 @@ private struct Clocks: Specification {
     #expect(result.facts.tables?.givenUp == nil)
   }
 
-  /// Neither action admits to its reads if it is direct, so a row that outlived its source would be wrong.
+  /// A direct action bypasses the cache and declares no reads, so reusing its result in another state would be wrong.
   @Test(arguments: [1, 2], [1, 2, 3, 1000]) func directActionsRunInEveryState(interval: Int, rows: Int) throws {
     var thresholds = TableThresholds(rows: rows)
     thresholds.directInterval = interval

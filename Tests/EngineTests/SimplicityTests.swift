@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// The counterexample that is easiest to read, compared with all executions of its length.
+/// Checks that the reported counterexample is the simplest of all executions of its length.
 @Suite(.timed) struct SimplicityTests {
   private struct Ballot: BitwiseCopyable {
     typealias Voter = ID<Ballot, 3>
@@ -13,8 +13,8 @@ import Testing
     var count: Int { Voter.all.reduce(0) { $0 + Int(votes[$1]) } }
   }
 
-  /// Three votes are one too many, whoever gives them. The first voter has only one, so that the execution that a search comes by
-  /// first, the least by its states, has several voters.
+  /// Any three votes cause a violation. The first voter can vote only once, so the counterexample that the search finds
+  /// first involves several voters.
   private func ballot(
     @PropertiesBuilder<Ballot> properties: () -> Properties<Ballot>
   ) throws -> TransitionSystem {
@@ -81,7 +81,7 @@ import Testing
   }
 }
 
-/// All executions of a system, one after the other, by the tables of its actions alone.
+/// Enumerates all executions of a system, using only its action tables.
 private final class Executions {
   private struct Step {
     var process: String
@@ -94,7 +94,7 @@ private final class Executions {
   private var steps: [[UInt64]: [Step]] = [:]
   private var best: Simplicity?
 
-  /// - Parameter name: The property that they are to violate; any other name stands for a deadlock.
+  /// - Parameter name: The property that the executions must violate; any other name stands for a deadlock.
   init(_ system: TransitionSystem, against name: String) {
     self.system = system
     property = system.properties.first { $0.name == name }?.predicate

@@ -137,7 +137,7 @@ import TestSupport
   }
 
   @Test func timeout() throws {
-    // Without a number of walks, only the time ends them.
+    // Without a walk limit, only the timeout ends the simulation.
     let result = try simulate(chain(to: 50), SimulationOptions(timeout: .milliseconds(50), threads: 2))
     #expect(result.verdict == .inconclusive && result.stopReason == .timeout)
     #expect(result.elapsed >= .milliseconds(50))
@@ -218,7 +218,7 @@ import TestSupport
 
   // MARK: Shortening
 
-  /// A long way round, loops and steps that do not matter.
+  /// Shortening removes detours, loops and irrelevant steps.
   @Test(arguments: strategies.indices) func shortens(number: Int) throws {
     let strategy = Self.strategies[number]
     struct Position: BitwiseCopyable {
@@ -264,7 +264,7 @@ import TestSupport
     #expect(try #require(result.origin).length > 10)
   }
 
-  // MARK: Faults
+  // MARK: Evaluation errors
 
   private func faulty(_ place: String) -> Sketch<Int> {
     func fail(_ here: String, _ state: Int) {

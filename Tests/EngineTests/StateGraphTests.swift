@@ -47,7 +47,7 @@ import Testing
       ]
       let result = Checker(system).check()
       guard result.stopReason != .constraint else { continue }
-      // Breadth-first: the first state from which no goal, and nothing outside the constraint, can be reached.
+      // Finds the first state, in breadth-first order, that can neither reach a goal nor leave the constraint.
       let lengths = table.distances()
       let lost = lengths.filter { state, _ in
         reachable(from: state, table).allSatisfy { !goals.contains($0) && !table.isOutside[$0] }
@@ -158,7 +158,7 @@ import Testing
 }
 
 extension TableSystem {
-  /// By reachable state, the states on a shortest path to it. Those outside the constraint are among them.
+  /// The number of states on a shortest path to each reachable state, including states outside the constraint.
   fileprivate func distances() -> [Int: Int] {
     var distances: [Int: Int] = [:]
     var level = Set(initial)

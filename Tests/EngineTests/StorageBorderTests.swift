@@ -8,7 +8,7 @@ import Testing
 import TestSupport
 
 /// Boundary cases of the storage that normally need millions of states. With thresholds of 1, 2 and 3, a few thousand
-/// states are enough to grow tables, reshape trees, switch to uncompressed states, and spill items to disk.
+/// states are enough to grow tables, reshape trees, switch to uncompressed states, and spill frontier entries to disk.
 @Suite(.timed) struct StorageBorderTests {
   /// Three in four systems reach all their states without a violation. Some have a few wide levels, and others have
   /// more levels than a depth label can distinguish.
@@ -65,7 +65,7 @@ import TestSupport
     agree(seed, searches)
   }
 
-  /// Items go to disk before states do, and states as soon as a table is full. Nodes stay in memory.
+  /// Frontier entries are spilled first, and states as soon as a table is full. Tree nodes stay in memory.
   @Test(arguments: Scale.first(1, of: Array(1..<16) + [0])) func onDisk(seed: Int) {
     let (system, _, _, _) = system(seed)
     let inMemory = Checker(system, options: SearchOptions(threads: 1, storage: .full)).check()
@@ -73,7 +73,7 @@ import TestSupport
     if inMemory.distinctStates > 2000 { #expect(spilled > 0, "seed \(seed)") }
   }
 
-  /// States so small that the table has half words, with few attempts, so that some states are in its list.
+  /// The states fit in half-word slots. The table makes few insertion attempts, so some states go to its overflow list.
   @Test(arguments: Scale.first(1, of: 0..<4)) func halfWordsOnDisk(seed: Int) {
     let count = Scale.size(small: 3000, ci: 6000)
     var generator = SplitMix64(seed: seed)
@@ -88,7 +88,7 @@ import TestSupport
     #expect(expectSameOnDisk(system, inMemory, "seed \(seed)") > 0)
   }
 
-  /// Searches with items, states or both on disk, on one to three threads. The small form uses only one.
+  /// Searches with frontier entries, states or both on disk, on one to three threads. The small form uses only one.
   ///
   /// - Returns: The number of bytes written to disk.
   private func expectSameOnDisk(_ system: TransitionSystem, _ inMemory: CheckResult, _ label: String) -> Int {
@@ -127,7 +127,7 @@ import TestSupport
     #expect(result.distinctStates < whole.distinctStates)
   }
 
-  /// Orbits, in every storage.
+  /// Symmetry reduction gives the same result with every kind of storage.
   @Test(arguments: Scale.first(3, of: 0..<60)) func symmetry(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = RuledNodes(rules: .random(using: &generator))
@@ -144,7 +144,7 @@ import TestSupport
     }
   }
 
-  /// Orbits that do not fit in memory: states and items on disk, in every number of threads.
+  /// Combines symmetry reduction with spilled states and frontier entries, for each thread count.
   @Test(arguments: Scale.first(1, of: 0..<6)) func symmetryOnDisk(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = Walkers(using: &generator)
@@ -167,7 +167,7 @@ import TestSupport
     #expect(result.isComplete)
   }
 
-  /// Nothing in a state repeats, or nearly everything: `auto` takes about as much memory as the better of the two.
+  /// Whether states compress badly or well, `auto` uses about as much memory as the better kind of storage.
   ///
   /// The memory shows that only at the nightly scale. Below it, the three kinds of storage must find the same states.
   @Test(arguments: [true, false], [1, 2]) func automaticStorage(isHashed: Bool, threads: Int) throws {
@@ -196,7 +196,8 @@ import TestSupport
     var a: UInt64 = 0, b: UInt64 = 0, c: UInt64 = 0, d: UInt64 = 0, e: UInt64 = 0, f: UInt64 = 0, g: UInt64 = 0
   }
 
-  /// A counter, and seven words that are hashes of it or of little.
+  /// A counter and seven hashes derived from it. Without `isHashed`, each hash has only 16 values, so
+  /// states compress well.
   private func unfolding(to last: UInt64, isHashed: Bool) -> Sketch<Words> {
     func word(_ x: UInt64) -> UInt64 { isHashed ? mix(x, 0x9E37_79B9_7F4A_7C15) : mix(x & 15, 0x9E37_79B9_7F4A_7C15) }
     return Sketch(Words()) {
@@ -244,7 +245,7 @@ import TestSupport
       for _ in 0..<count {
         let state = [generator.next() % 50, generator.next() % 1000, generator.next() % 70]
         var item: UInt64 = 0
-        // Of a state with nodes that nobody has numbered.
+        // The key `UInt64.max` means that some of the state's tree nodes have no number yet.
         if probe.insert(key: UInt64.max, state, label: 1, frontierEntry: &item) == 0 {
           inserted += 1
           states.append(state)
@@ -258,7 +259,7 @@ import TestSupport
       items.withUnsafeMutableBufferPointer { items in
         store.rebuild(frontierRuns: [FrontierRun(entries: items.baseAddress!, count: items.count, depth: 1)], work())
       }
-      // Every item still decodes to the same state, and no state is missing.
+      // Every frontier entry still decodes to the same state, and no state is missing.
       let probe = store.probe(worker: 0)
       var memo = [UInt32](repeating: 0, count: store.memoWidth + 1)
       for (item, state) in zip(items, states) {
@@ -280,11 +281,11 @@ import TestSupport
 }
 
 extension CompactStore {
-  /// As if the table were full.
+  /// Claims all free slots, so that the table appears full.
   fileprivate func claimAll() { while claim(512) {} }
 }
 
-/// Three walkers who are alike, on places that random rules lead to; no place has room for all.
+/// Three interchangeable walkers that move by random rules. They can never all be in the same place.
 private struct Walkers: Specification {
   enum Kind {}
   typealias Walker = ID<Kind, 3>
@@ -301,12 +302,12 @@ private struct Walkers: Specification {
   init() { rules = [] }
 
   init(using generator: inout SplitMix64) {
-    // One rule goes round, so that every place is reached.
+    // The first rule cycles through the places, so every place is reachable.
     let places = 0..<Self.placeCount
     rules = [places.map { ($0 + 1) % places.count }, places.map { _ in Int.random(in: places, using: &generator) }]
   }
 
-  /// How many sets of places, with repetition, can be reached: counted on sorted arrays.
+  /// The number of reachable multisets of places, counted with sorted arrays.
   var orbits: Int {
     var seen: Set<[Int]> = [[0, 0, 0]]
     var open = [[0, 0, 0]]

@@ -5,7 +5,7 @@ import TestSupport
 struct TableSystem {
   var stateCount: Int
   var initial: [Int]
-  /// By action, state and ordinal: the successor, or nil where the instance is not enabled.
+  /// The successors, indexed by action, state and ordinal. Nil means that the instance is disabled.
   var actions: [[[Int?]]]
   /// The states in which each invariant is false.
   var broken: [Set<Int>]
@@ -15,7 +15,7 @@ struct TableSystem {
   var goals: [Set<Int>]
   var isOutside: [Bool]
   var mayStop: [Bool]
-  /// Indexed by action.
+  /// The fairness of each action.
   var fairness: [Fairness] = []
   /// For each action, the instances (`state * 16 + ordinal`) that its fairness applies to. Nil means all.
   var fairParts: [Set<Int>?] = []
@@ -23,7 +23,7 @@ struct TableSystem {
 }
 
 extension TableSystem {
-  /// Sparse enough that some systems deadlock, some hold, and levels are many.
+  /// A random system. It is sparse, so that it has many levels and sometimes deadlocks.
   static func random(stateCount: Int, instanceCounts: [Int], using generator: inout SplitMix64) -> TableSystem {
     let instances = instanceCounts.reduce(0, +)
     let degree = Double.random(in: 0.8...4, using: &generator)
@@ -97,7 +97,7 @@ extension TableSystem {
   ///
   /// - Parameters:
   ///   - mostDepth: States at this depth are not explored.
-  ///   - goesOn: Whether to explore everything whatever is wrong.
+  ///   - goesOn: Whether to continue after a violation.
   func explore(mostDepth: Int = Int.max, goesOn: Bool = false) -> ReferenceResult {
     var result = ReferenceResult(
       coverage: actions.map { _ in ActionCoverage() }, invariants: broken.map { _ in nil },

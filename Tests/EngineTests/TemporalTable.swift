@@ -33,8 +33,8 @@ extension TemporalTable {
 }
 
 extension LTL {
-  /// Plain ones, without constants and without parts that occur twice: the lasso that is shortest in the product with such a
-  /// formula's automaton is as short as any.
+  /// A random formula without constants or repeated subformulas. For such a formula, the shortest lasso in the product
+  /// graph is also the shortest lasso overall.
   static func plain(nodes: Int, atoms: Int, using generator: inout SplitMix64) -> LTL {
     if nodes <= 1 { return .atom(Int.random(in: 0..<atoms, using: &generator)) }
     func part(_ nodes: Int) -> LTL { plain(nodes: nodes, atoms: atoms, using: &generator) }

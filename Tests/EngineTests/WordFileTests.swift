@@ -123,7 +123,7 @@ import TestSupport
     let second = #expect(throws: FileError.self) { try FolderLock(folder.path, for: .spill) }
     #expect(second?.isRefusal == true)
     #expect(second?.reason == "another search is using this folder (process \(getpid()))")
-    withExtendedLifetime(try FolderLock(folder.path, for: .checkpoint)) {}  // another matter
+    withExtendedLifetime(try FolderLock(folder.path, for: .checkpoint)) {}  // a separate lock
     withExtendedLifetime(first) {}
   }
 

@@ -1,9 +1,9 @@
 import DistCheckExports
 import DistCheckReporting
 
-/// Runs as the command records them, made of what compiled specifications answer.
+/// Sample runs as the command records them, built from the reports of compiled specifications.
 enum Fixture {
-  /// Two servers: one sends a vote, which arrives; one that it sends afterwards gets lost, and nothing more happens.
+  /// A trace with two servers. The first vote is delivered, the second is lost, and then the system stops.
   static let votes = #"""
     {"token":"t0","loop":4,"shape":{"record":{"leader":{"optional":"plain"},"term":{"map":"integer","key":"plain","keys":[0,1]},
       "network":{"set":{"record":{"from":"plain","to":"plain","body":"plain"}}}}},"steps":[

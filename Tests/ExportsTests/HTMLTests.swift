@@ -11,7 +11,7 @@ import Testing
   private let page: String = HTMLTests.sharedPage
 
   @Test func nothingFromASpecificationIsMarkup() {
-    // The data and the script of the page itself.
+    // The only script elements are the page's own data and code.
     #expect(page.matches(of: /<script/.ignoresCase()).count == 2)
     #expect(page.matches(of: /<\/script/.ignoresCase()).count == 2)
     #expect(!page.contains("<!--"))
@@ -25,7 +25,7 @@ import Testing
     #expect(page.contains("default-src 'none'"))
   }
 
-  /// The policy names the script by its hash: without the right one, nothing runs.
+  /// The content security policy allows the script by its hash, so a wrong hash would disable the script.
   @Test(.needs(.tool("sha256sum", isMandatoryInCI: true))) func scriptHash() async throws {
     let start = try #require(page.ranges(of: "<script>").last)
     let end = try #require(page.ranges(of: "</script>").last)
@@ -179,14 +179,14 @@ import Testing
     #expect(try await document(at: "").contains("<output>5 of 5</output>"))
   }
 
-  /// In a browser: the model and the step that the address names are chosen, and changed values are marked.
+  /// A browser selects the model and step that the URL names, and highlights the changed values.
   @Test(.needs(.browser)) func inABrowser() async throws {
     let result = try await document(at: "#model=4&step=3")
     #expect(result.contains(/<section id="model=4" class="failed chosen">/))
     #expect(result.contains(/id="t3-0-2" aria-label="3\. Receive\(0→1 vote\), Server 1" aria-selected="true"/))
     #expect(result.contains(/<tr class="new"><th scope="row">leader<\/th><td>0<span class="was">was nil/))
     #expect(result.contains("<output>3 of 5</output>"))
-    // Entries of a map stand side by side.
+    // The entries of a map are shown side by side.
     #expect(result.contains(#"<th scope="col">0</th><th scope="col">1</th>"#))
     #expect(result.contains(#"<th scope="row">term</th><td>1</td><td>0</td>"#))
   }

@@ -56,7 +56,7 @@ import Testing
       let place = (step["location"] as? [String: Any])?["physicalLocation"] as? [String: Any]
       return (place?["region"] as? [String: Any])?["startLine"] as? Int
     }
-    // Steps of actions that are not declared in the file stand at its beginning.
+    // A step whose action is not declared in the file is reported at line 1.
     #expect(lines == [1, 12, 16, 1, 1])
     #expect(run.sarif(version: "1").contains(#""uri":"odd%20%3Cfile%3E.swift"},"region":{"startLine":7}"#))
   }

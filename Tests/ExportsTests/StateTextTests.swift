@@ -4,7 +4,7 @@ import Testing
 
 /// How a whole state is laid out on a terminal.
 @Suite(.timed) struct StateTextTests {
-  /// - Parameter lines: Path, text, and where that is long its elements.
+  /// - Parameter lines: Each value's path and text, followed by its elements if the text is long.
   private func text(_ lines: [[String]], columns: Int) throws -> [String] {
     let step = JSON.object([
       "arguments": .array([]), "changes": .array([]), "fairness": .array([]),
@@ -40,7 +40,7 @@ import Testing
     #expect(try text(matrix("nextIndex", [["1", "1"], ["1", "1"]]), columns: 40) == ["nextIndex: 1 for all"])
   }
 
-  /// A part of what a map holds, and one map more.
+  /// A map inside a field of another map's values becomes a table, with a row for each outer key.
   @Test func namesOfRows() throws {
     let lines = [
       ["node[a].sent[x]", "no"], ["node[a].sent[y]", "yes"], ["node[b].sent[x]", "no"], ["node[b].sent[y]", "no"],
@@ -70,7 +70,7 @@ import Testing
     let lines = [["network", links.joined(separator: ", ")] + links]
     #expect(try text(lines, columns: 60) == ["network: n0 → n1: [marker, token], n1 → n0: [token]"])
     #expect(try text(lines, columns: 40) == ["network:", "  n0 → n1: [marker, token]", "  n1 → n0: [token]"])
-    // One that is too long by itself stays where it is.
+    // A single element stays on the same line, even if it is too long.
     #expect(try text([["log", "[abc]", "abc"]], columns: 4) == ["log: [abc]"])
   }
 

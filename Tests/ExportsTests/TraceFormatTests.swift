@@ -50,7 +50,7 @@ import Testing
     }
   }
 
-  /// What `distcheck verify` reads of an ITF trace is the states, value by value.
+  /// The reader of `distcheck verify` recovers every state value from an exported ITF trace.
   @Test func informalTrace() throws {
     let workspace = try Workspace()
     let file = try workspace.write("trace.itf.json", TraceFormat.itf.text(exhibit))

@@ -54,7 +54,7 @@ import Testing
     for seed in RandomGraph.seeds {
       let graph = RandomGraph(seed: seed)
       let cycles = (0..<graph.count).compactMap { node in graph.firstPath(from: [node], to: { $0 == node }) }
-      // One edge is no better than two: the search ends at either.
+      // The search stops at the first cycle with at most two edges.
       let least = max(2, cycles.map(\.count).min() ?? 0)
       let expected = cycles.first { $0.count <= least }
       let patient = graph.rows.shortCycle(prunes: prunes) { _, _ in false }

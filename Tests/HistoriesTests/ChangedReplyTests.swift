@@ -4,7 +4,7 @@ import Testing
 
 /// One reply of a good history is changed at a time. Each change that makes the history impossible is noticed.
 @Suite(.timed) struct ChangedReplyTests {
-  /// A request in the words of `Script`, and what it does to a plain list of numbers.
+  /// A request in `Script` notation, and its effect on a plain list of numbers.
   private typealias Call = (request: String, apply: (inout [Int]) -> String)
 
   /// - Parameters:

@@ -26,7 +26,7 @@ import Testing
 
   @Test(arguments: [15, 40]) func stacks(timeouts: Int) throws { try compare(["push", "pop"], timeouts: timeouts) }
 
-  /// These take the general search, but the cheap checks must agree with it.
+  /// Repeated values need the general search, but the cheap checks must agree with it.
   @Test(arguments: [["add", "add", "remove", "contains", "read"], ["enqueue", "dequeue"]])
   func repeatedValues(functions: [String]) throws { try compare(functions, mostValues: 2) }
 
@@ -157,7 +157,7 @@ import Testing
       }
   }
 
-  /// The number of configurations does not double with each timeout: the check is never told to stop, and ends.
+  /// The check finishes without a time limit, because the number of configurations does not double with each timeout.
   @Test func manyTimeouts() throws {
     let even = stride(from: 0, to: 200, by: 2).map(String.init).joined(separator: " ")
     let adds = (0..<200).map { "\($0) add \($0) ?" }.joined(separator: ";")

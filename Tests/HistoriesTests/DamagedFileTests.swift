@@ -4,7 +4,7 @@ import Testing
 
 @testable import DistCheckHistories
 
-/// Cuts and foreign lines never invent a violation, and never hide one whose evidence remains.
+/// Truncation and unrelated lines never cause a false violation, and never hide a violation whose evidence remains.
 @Suite(.timed) struct DamagedFileTests {
   /// One client writes 1 and then 12, and reads twice. In the bad file, the first read returns 1.
   enum Format: CaseIterable {

@@ -62,7 +62,7 @@ import Testing
     ("0 add 5 -> true; 0 add 5 -> true; 0 read nil -> [5]", "inconclusive"),
     ("0 enqueue 1; 0 dequeue nil -> 1; 0 drain nil -> [7] ?", "inconclusive"),
     ("0 enqueue 1; 0 enqueue 1; 0 enqueue 2; 0 drain nil -> [2 1 1]", "inconclusive"),
-    // A recorded outcome wins over the text.
+    // A recorded outcome takes precedence over the error text.
     ("0 write 1; 0 cas [1 2] :error :precondition-failed ?; 1 read nil -> 2", "holds"),
     ("0 write 1; 0 read nil -> 1; 0 read nil :error :not-found ?", "holds"),
     // An unknown error matters only if it could be a wrong answer.

@@ -18,7 +18,7 @@ public func fuzzHistory(_ bytes: UnsafePointer<UInt8>, _ count: Int) -> CInt {
   }
   for access in history.accesses {
     precondition(Int(access.key) < history.keys.count)
-    // A list that was read has a place in another table.
+    // The value of a list read is an index into `lists` instead of `names`.
     precondition(access.value < max(history.names.count, history.lists.count))
   }
   precondition(history.times.isEmpty || history.times.count >= history.count)

@@ -62,7 +62,7 @@ import Testing
     #expect(operations(try read("write-skew.ndjson"))[0] == "alice: read bob → nil, write alice = off")
   }
 
-  /// Money that is seen to move back, and money that is lost.
+  /// Detects a transfer that appears to be undone, and money that disappears.
   @Test func bank() throws {
     let path = Self.fixtures.appending(path: "bank.edn")
     let history = try RecordedHistory(reading: path.path)

@@ -9,7 +9,7 @@ import Testing
 
 /// The lattice, the order of checks, and what is printed.
 @Suite(.timed) struct HistoryReportTests {
-  /// The implications are those that the oracle has tried out.
+  /// The lattice has the same implications as the oracle's lattice.
   @Test(.needs(.python)) func lattice() async throws {
     let output = try await Python.oracle(["--lattice"])
     let expected = try JSONSerialization.jsonObject(with: Data(output.utf8)) as! [String: [String]]
@@ -111,7 +111,7 @@ import Testing
     #expect((try? JSONSerialization.jsonObject(with: Data(report.json.utf8))) != nil)
   }
 
-  /// Random cycles among random bars.
+  /// In pictures of random cycles, no arrow crosses the bar of an operation.
   @Test func arrowsPassNoBar() throws {
     for seed in Scale.first(10, of: 0..<200) {
       var generator = SplitMix64(seed: seed)
@@ -140,7 +140,7 @@ import Testing
     }
   }
 
-  /// A browser draws the core in its colour.
+  /// A browser highlights the operations that cause the violation.
   @Test(.needs(.browser)) func picture() async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "history-\(UUID())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)

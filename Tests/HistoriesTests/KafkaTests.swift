@@ -3,7 +3,7 @@ import DistCheckLogs
 import TestSupport
 import Testing
 
-/// A history for each anomaly of a Kafka-like log, and for what only looks like one.
+/// Tests each anomaly of a Kafka-like log, and similar histories that are valid.
 @Suite(.timed) struct KafkaTests {
   /// `1 +a0 ?b2c5 !`: process 1 sends a at offset 0, polls b and c at 2 and 5, and fails. Other steps are as in `Script`.
   private func report(_ text: String) throws -> HistoryReport {
@@ -27,7 +27,7 @@ import Testing
     ("0 +a0; 2 +b0; 1 ?a0", "inconsistent-offsets"), ("0 +a0 +b1 +c2; 1 ?a0c2; 2 ?b1", "skipped"),
     ("0 +a0; 1 ?a0; 1 ?a0", "out-of-order"), ("0 +a; 0 +b; 1 ?b0a1", "out-of-order"), ("1 ?a0", "unexpected"),
     ("0 +a0; 0 +a1; 0 +b2; 1 ?a1b2", "lost"),
-    // Consumers that move.
+    // Consumers that change their assignment or position.
     ("0 +a0; 1 ?a0; 1 assign [:y]; 1 assign [:x]; 1 ?a0", "holds"),
     ("0 +a0; 1 ?a0; 1 assign [:y] !; 1 ?a0", "out-of-order"),
     ("0 +a0; 1 subscribe [:x]; 1 ?a0; 1 ?a0", "holds"), ("0 +a0; 1 subscribe [:x]; 1 ?a0 ?a0", "out-of-order"),
@@ -38,7 +38,7 @@ import Testing
     // Timeouts.
     ("0 +a0 ?; 2 +b0; 1 ?b0", "holds"), ("0 +a +b ?; 1 ?a0b1", "holds"), ("0 +a0 +b1 ?; 1 ?b1", "torn"),
     ("0 +a +b ?; 1 ?a0", "inconclusive"), ("0 +a +b ?; \(seek); 1 ?a0; 1 ?-", "torn"),
-    // Tails.
+    // Messages at the end of the log that no consumer has read.
     ("0 +a0 +b1; 1 ?a0; 1 ?-", "inconclusive"), ("0 +a0 +b1; \(seek); 1 ?-; 1 ?a0", "inconclusive"),
     ("0 +a0 +b1; 1 debug-topic-partitions [:x]; \(seek); 1 ?a0; 1 ?-", "unseen"),
     ("0 +a0 +b1; \(seek); 1 ?a0; 1 poll [[:poll]]", "inconclusive"), ("0 +a0; 2 ?a0; \(seek); 1 ?-", "inconclusive"),

@@ -2,8 +2,8 @@ import DistCheckHistories
 
 /// A lattice of models as SVG: stronger ones above, and a line to each of the strongest that a model implies.
 ///
-/// Layers by the longest way from the top, in which models are swapped as long as fewer lines cross (Sugiyama, Tagawa and Toda
-/// 1981).
+/// A model's layer is its longest distance from the top. Models within a layer are swapped while that reduces crossings
+/// (Sugiyama, Tagawa and Toda 1981).
 struct LatticePicture {
   private struct Node {
     /// Nil where a line only passes through the layer.
@@ -148,7 +148,7 @@ struct LatticePicture {
         let x = nodes[node].x - left
         let middle = tops[depth] + height(layer) / 2
         for other in nodes[node].below {
-          // Behind the boxes, from the middle of one to the middle of the other.
+          // Lines connect the centres of boxes, and are drawn underneath them.
           let end = nodes[other].x - left
           let next = tops[depth + 1] + height(layers[depth + 1]) / 2
           let from = tops[depth] + height(layer)

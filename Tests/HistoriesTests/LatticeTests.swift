@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `Documentation/Consistency.md` has the models as they are in the code.
+/// `Documentation/Consistency.md` must match the consistency models in the code.
 ///
 /// `DISTCHECK_WRITE_REFERENCE=1 swift test -c release --filter LatticeTests` draws the pictures again.
 @Suite(.timed) struct LatticeTests {

@@ -2,7 +2,7 @@ import DistCheck
 import TestSupport
 import Testing
 
-/// How the search sees a user's type. `HistoryObjectTests` has the whole command.
+/// Tests the search's interface to a user-defined object type. `HistoryObjectTests` tests the whole command.
 @Suite(.timed) struct ObjectHostTests {
   /// One type can have both conformances without saying anything about other outcomes.
   private struct Toggle: RecordedObject, SequentialObject {

@@ -5,7 +5,8 @@ import Testing
 
 /// Histories whose verdicts are known without the oracle.
 @Suite(.timed) struct ObjectModelTests {
-  /// For each implication that cannot be reversed a smallest history, printed by `consistency.py --witnesses`.
+  /// Checks a smallest history that separates the models of each strict implication.
+  /// `consistency.py --witnesses` prints these.
   @Test func witnesses() throws {
     let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures/witnesses.ndjson")
     var count = 0
@@ -22,7 +23,7 @@ import Testing
     #expect(count == 25)
   }
 
-  /// Histories that were judged wrongly once, with the verdicts of the oracle.
+  /// Checks regression histories against the oracle's verdicts.
   @Test func regressions() throws {
     let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures/regressions.ndjson")
     for line in try String(contentsOf: file, encoding: .utf8).split(separator: "\n") {
@@ -30,7 +31,8 @@ import Testing
     }
   }
 
-  /// Operations that take effect at a moment within their times satisfy all models; with one stale read they are not linearizable.
+  /// Operations that take effect atomically between their start and end satisfy all models. One stale
+  /// read breaks linearizability.
   @Test(arguments: ["register", "kv", "cas-register", "set", "queue", "stack", "mutex", "counter"])
   func construction(kind: String) {
     for seed in Scale.first(1, of: 0..<20) {
@@ -51,7 +53,7 @@ import Testing
     }
   }
 
-  /// The first key has 40 pushes with unknown outcome before a wrong pop, which no search gets through.
+  /// The first key has 40 pushes with unknown outcome before a wrong pop, so its search cannot finish.
   @Test func aHardKeyHidesNoViolation() throws {
     let pushes = (1...40).map { "\($0) push [:x \($0)] ?" } + (1...40).map { "\(40 + $0) pop [:x nil] ?" }
     let later = (1...40).map { "0 pop [:x nil] -> [:x \($0)]" }

@@ -76,7 +76,7 @@ extension OracleHistory {
 }
 
 extension RecordedHistory {
-  /// Some of the operations.
+  /// The history restricted to the operations at these indices.
   func only(_ places: [Int]) -> RecordedHistory {
     guard case .operations(let operations) = content else { return self }
     var history = self

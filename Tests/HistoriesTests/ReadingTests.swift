@@ -3,7 +3,7 @@ import DistCheckLogs
 import TestSupport
 import Testing
 
-/// Files are read as their authors meant them, and what they leave open is not guessed.
+/// The reader follows each format's conventions, and does not guess when a file is ambiguous.
 @Suite(.timed) struct ReadingTests {
   @Test(arguments: [
     // A reply does not replace what was written.
@@ -15,7 +15,7 @@ import Testing
     ("0 write 1; 0 cas [2 3] -> false; 1 read nil -> 1", "linearizable", "holds"),
     ("0 write 1; 0 cas [2 3] -> true", "linearizable", "violated"),
     (#"0 txn [[:w :x 1]] -> [[:w :x "OK"]]; 1 txn [[:r :x]] -> [[:r :x 1]]"#, "strict-serializable", "holds"),
-    // Values are compared as values.
+    // Values are compared by content, not by spelling.
     ("0 write {:a 1 :b 2}; 1 read nil -> {:b 2 :a 1}", "linearizable", "holds"),
     ("1 read nil (; 0 write {:a 1}; 1 read {:a 1} )", "linearizable", "holds"),
     ("0 write #{1 2 3}; 1 read nil -> #{3 1 2}", "linearizable", "holds"),
@@ -29,7 +29,8 @@ import Testing
     ("0 write 1; 0 delete nil; 1 read nil -> 1", "linearizable", "violated"),
     ("0 remove 1; 0 read nil -> []", "linearizable", "holds"),
     ("0 contains [1 nil] -> [1 false]; 0 add 1; 0 contains 1 -> true", "linearizable", "holds"),
-    // Pairs are keys if a read begins with one. Otherwise both readings have to agree.
+    // A pair is a key and a value if a read is invoked with a pair. Otherwise both interpretations
+    // must give the same verdict.
     ("0 write [1 1]; 0 write [2 5]; 1 read [1 nil] -> [1 1]", "linearizable", "holds"),
     ("0 write [1 1]; 0 write [1 5]; 1 read [1 nil] -> [1 1]", "linearizable", "violated"),
     ("0 write [1 1]; 1 read nil -> [1 1]", "linearizable", "holds"),

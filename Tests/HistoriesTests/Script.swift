@@ -49,7 +49,7 @@ extension HistoryReport {
     }
   }
 
-  /// The anomalies that it prints, although a model that forbids them is not violated.
+  /// The anomalies that the report prints, although a model that forbids them is not violated.
   ///
   /// - Parameter isViolated: By default, what the report itself says.
   func contradictions(isViolated: ((ConsistencyModel) -> Bool?)? = nil) -> [String] {

@@ -3,8 +3,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What a specification says of its clients' sessions, compared with the verdicts of `Tests/Oracles/consistency.py` on the same
-/// operations.
+/// Compares a specification's checks of client sessions with the verdicts of
+/// `Tests/Oracles/consistency.py` on the same operations.
 ///
 /// `Tests/Scripts/Comparisons/histories` runs this with many more.
 @Suite(.timed, .needs(.python))

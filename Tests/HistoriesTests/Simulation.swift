@@ -8,7 +8,7 @@ struct Simulation {
     var f: String
     var key: String
     var value: Any
-    /// How it will end, once it has taken effect.
+    /// The operation's outcome, which is set when it takes effect.
     var end: String?
   }
 
@@ -64,7 +64,7 @@ struct Simulation {
     ["process": process, "type": type, "f": operation.f, "key": operation.key, "value": operation.value]
   }
 
-  /// What the operation returns; nothing if it fails.
+  /// Applies the operation and returns its result, or nil if it fails.
   private mutating func effect(_ operation: Running) -> Any? {
     let items = contents[operation.key] ?? []
     let value = operation.value as? Int ?? 0
@@ -98,7 +98,8 @@ struct Simulation {
     return result
   }
 
-  /// The history with one read that returns what was overwritten before it began, or nothing if there is no such value.
+  /// A copy of the history in which one read returns a value that was overwritten before the read
+  /// began. Nil if there is no such value.
   static func stale(_ history: RecordedHistory) -> RecordedHistory? {
     guard case .operations(var operations) = history.content else { return nil }
     let writes = operations.filter { if case .write = $0.call { true } else { false } }

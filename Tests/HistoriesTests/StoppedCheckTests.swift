@@ -17,7 +17,7 @@ import Testing
     #expect(checker.verdict(for: ConsistencyModel(model)) { false }.isHolding)
   }
 
-  /// A map's number counts the nodes that were made up to it.
+  /// A map is identified by a node index, which also shows how many nodes have been allocated.
   @Test func theVersionsOfAMapShareTheirMemory() {
     var maps = PersistentMaps(capacity: 1000)
     var map = 0

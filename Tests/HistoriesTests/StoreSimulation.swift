@@ -1,10 +1,10 @@
 import DistCheckHistories
 import TestSupport
 
-/// Processes with transactions on a store that keeps an isolation level by the way it is built.
+/// Simulates transactions on a store that provides an isolation level by construction.
 struct StoreSimulation {
   enum Isolation: CaseIterable {
-    /// Everything happens at one moment.
+    /// Each transaction runs atomically.
     case serial
     /// Transactions read from their initial snapshot, and abort if a key that they wrote has changed since then.
     case snapshot
@@ -18,7 +18,8 @@ struct StoreSimulation {
     var steps: [(isRead: Bool, key: Int, text: String)]
     var next = 0
     var own: [Int: [Int]] = [:]
-    /// The lists that it has read with its own appends behind them. It commits only if that is where they end up.
+    /// The lists that the transaction has read together with its own appends. It commits only if its appends still
+    /// directly follow these elements.
     var shown: [(key: Int, before: [Int])] = []
     var start: Int
     var isOver = false

@@ -4,7 +4,7 @@ import Testing
 
 /// The textbook example of each anomaly of transactions is listed under its name, and violates the levels that forbid it.
 @Suite(.timed) struct TransactionAnomalyTests {
-  /// Transactions that all overlap, each of its own process. They give what they did, with the results of their reads.
+  /// A history of overlapping transactions, one per process. Each argument lists the operations and their results.
   private static func concurrent(_ transactions: String...) -> String {
     let steps = transactions.enumerated().map { "\($0) txn [\($1)]" }
     return (steps.map { "\($0) (" } + steps.map { "\($0) )" }).joined(separator: ";")
@@ -13,7 +13,8 @@ import Testing
   private static let writeSkew = concurrent("[:r :x nil] [:w :y 1]", "[:r :y nil] [:w :x 1]")
   private static let staleRead = "0 txn [[:append :x 1]]; 1 txn [[:r :x []]]; 1 txn [[:r :x [1]]]"
 
-  /// The history, its list, the weakest level that it violates, and the strongest one below that which holds.
+  /// Each case has a history, its anomalies, the weakest level that it violates, and the strongest
+  /// lower level that holds.
   @Test(arguments: [
     (
       concurrent("[:append :x 1] [:append :y 1]", "[:append :x 2] [:append :y 2]", "[:r :x [1 2]]", "[:r :y [2]]"),

@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The parser of lines, compared with Foundation's.
+/// Compares the JSON parser for log lines with Foundation's parser.
 @Suite(.timed) struct JSONTextTests {
   @Test(arguments: [
     "{}", "[]", "0", "-1.5e+3", "\"\\u00e9\\ud83d\\ude00\\n\"", "{\"a\":[1,{\"b\":null}],\"c\":\"x\"}",

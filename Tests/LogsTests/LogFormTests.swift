@@ -122,7 +122,7 @@ import Testing
   func compressedByXz() throws { try expectUnpacked(from: "xz") }
 
   private func expectUnpacked(from program: String) throws {
-    // More than a pipe holds, so that reading and writing have to take turns.
+    // The log is larger than a pipe's buffer, so reading and writing have to alternate.
     let count = Scale.size(small: 3_000, ci: 30_000)
     try workspace.write(
       "plain", (0..<count).map { #"{"event":"é😀\#($0 &* 7919 % 10007)","n":\#($0)}"# + "\n" }.joined())
@@ -182,7 +182,7 @@ import Testing
     #expect(try read(["event,n,x", "Take,1,a", "Give,2"], ending: "").error?.isCutOff == true)
   }
 
-  /// Such a line was an event, which must not be lost.
+  /// A damaged line in the middle of a log was an event, so it must not be skipped silently.
   @Test func damageInTheMidstIsAnError() throws {
     for (prefix, damaged) in [("", #"{"event":"Gi"#), ("", #"{"event":"#), ("", #"{"n":1,}"#), ("a | ", #"{"event":"#)]
     {

@@ -23,7 +23,7 @@ public func fuzz(_ bytes: UnsafePointer<UInt8>, _ count: Int) -> CInt {
   // Compiling a regular expression dominates the time, so only some inputs get one.
   let text = count % 64 == 0 ? [LogFormat.pattern(#"(?<key>\w+)=(?<value>\S*)"#)] : []
   for format in [LogFormat.json, .itf] + text {
-    // On macOS, whoever opens that path shares the offset.
+    // On macOS, opening `/dev/fd/N` shares the file offset with the original descriptor.
     lseek(file, 0, SEEK_SET)
     guard let reader = try? LogReader(path: "/dev/fd/\(file)", name: "log", format: format) else { continue }
     let record = LogRecord()

@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Lines of files, in every form that they come in.
+/// Tests reading log files in every supported format.
 @Suite(.timed) struct LogReaderTests {
   private let folder: URL
 

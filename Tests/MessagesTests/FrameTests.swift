@@ -36,7 +36,7 @@ import Testing
     #expect(!reader.isInFrame)
   }
 
-  /// No frame grows with the length of an array, wherever in the message that is.
+  /// Long arrays are split across frames, wherever they occur in a message.
   @Test(arguments: [256, 257, 512, 3_000]) func longArrays(count: Int) throws {
     let steps = JSON.array((0..<count).map { .object(["n": .integer($0), "same": .array([1, 2])]) })
     let message = JSON.object(["first": steps, "empty": .array([]), "others": .array([7, steps, steps])])

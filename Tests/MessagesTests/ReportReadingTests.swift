@@ -14,7 +14,7 @@ import Testing
     #expect(Report(Report.blank.json.replacing(key, by: .array([1]))) == nil)
   }
 
-  /// Each kind of object is read if it has only the keys that a release has written.
+  /// Each kind of report object can be read even if it has only the keys that an earlier release wrote.
   @Test(arguments: ["6ba4e50", "8f98dbf", "4f62dfaa", "c4f61c70", "aa9174d5"])
   func keysOfReleasesSuffice(commit: String) throws {
     let types: [(marks: Set<Substring>, type: any JSONRecord.Type)] = [

@@ -166,7 +166,7 @@ import Testing
       let bounds = Rational(a, b).bounds
       let nearest = Double(a) / Double(b)
       #expect([bounds.lower, bounds.upper].contains(nearest) && bounds.upper <= bounds.lower.nextUp)
-      // A fused multiplication rounds once, so it has the right sign.
+      // A fused multiply-add rounds only once, so its result has the right sign.
       #expect(fma(bounds.lower, Double(b), -Double(a)) <= 0 && fma(bounds.upper, Double(b), -Double(a)) >= 0)
     }
   }

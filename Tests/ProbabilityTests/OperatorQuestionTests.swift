@@ -36,7 +36,7 @@ import Testing
     }
   }
 
-  /// Eight independent parts, whose repairs take from a second to months, have a product as their closed form.
+  /// Eight independent parts, whose repairs take from a second to months, have a product-form solution.
   @Test func tenYearsOfIndependentParts() throws {
     let year = 31_536_000
     let repairs = [1, 10, 100, 1000, 10_000, 100_000, 1_000_000, 100_000_000]
@@ -54,7 +54,7 @@ import Testing
     #expect(isAbout(found.complement, down), "\(found) for \(down)")
   }
 
-  /// An outage that is this rare comes after an exponential time (Keilson 1966).
+  /// The time until such a rare outage is almost exponentially distributed (Keilson 1966).
   @Test(arguments: [3, 5]) func theMedianTimeToAnOutage(down: Int) throws {
     let plain = PlainModel(
       chain: (0...5).map { [($0 + 1, Rational(5 - $0, 31_536_000)), ($0 - 1, Rational($0))].filter { $0.1 > 0 } },

@@ -17,7 +17,8 @@ struct PlainModel {
     states = chain.indices.map { [Choice(branches: chain[$0], reward: rewards?[$0] ?? 0)] }
   }
 
-  /// With many loops, end components and choices without a reward. Some are stiff, and some have states that behave alike.
+  /// A random model with many loops, end components and choices without a reward. Some models are stiff, and some have
+  /// states that behave alike.
   init(states count: Int, choices: Int, hasRates: Bool = false, using random: inout SplitMix64) {
     let isStiff = random.chance(0.2)
     states = (0..<count).map { state in
@@ -122,7 +123,7 @@ struct PlainChain {
     }
   }
 
-  /// Nil where it is infinite.
+  /// The expected reward from each state until the goal, or nil if it is infinite.
   func expected(until goal: [Bool]) -> [Rational?] {
     let chances = probabilities(of: goal)
     let values = solve {
@@ -133,7 +134,7 @@ struct PlainChain {
     return rows.indices.map { chances[$0] == 1 ? values[$0] : nil }
   }
 
-  /// Nil where the run may end among states that take no time.
+  /// The long-run average reward, or nil if the run may stay forever in states that take no time.
   func average(from start: Int, usesTimes: Bool) -> Rational? {
     let recurrent = successors(of: start).filter { state in
       successors(of: state).allSatisfy { successors(of: $0).contains(state) }

@@ -14,7 +14,7 @@ import Testing
         effort.eliminationWork = 1 << 40
         effort.iterationWork = 1
       }
-      // Elimination still gets its turn in the end, since iteration cannot solve a stiff component.
+      // Elimination remains as a last resort, because iteration cannot solve a stiff component.
       if self == .iteration {
         effort.eliminationWork = 1
         effort.iterationWork = 8
@@ -95,14 +95,14 @@ import Testing
     }
   }
 
-  /// The best scheduler has to remember which of the two it has seen.
+  /// The best scheduler has to remember whether it has reached the goal, and whether it has reached the condition.
   @Test(arguments: seeds) func givenACondition(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     var plain = PlainModel(states: 5, choices: 2, using: &random)
     for state in 2..<5 { plain.states[state] = [plain.states[state][0]] }
     let goal = plain.goal(2)
     let condition = plain.goal(3)
-    // State 15 has seen both.
+    // In state 15, both the goal and the condition have been reached.
     let product = PlainModel(
       (0..<15).map { index in
         plain.states[index % 5].map { choice in
@@ -207,7 +207,7 @@ extension RandomModelTests {
     }
   }
 
-  /// Counting every choice is counting steps, by another method.
+  /// Counting every choice must agree with counting steps, although the solver uses a different method.
   @Test(arguments: seeds) func quantilesAndCountedSteps(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     let plain = PlainModel(states: 5, choices: 2, using: &random)

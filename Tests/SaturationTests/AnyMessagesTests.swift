@@ -241,7 +241,7 @@ private struct Scratch: Specification {
     checker.options.anyMessages = true
     checker.options.searchThresholds.learningEffort = 1_000
     let result = checker.check()
-    // By Burnside's lemma, the 9³ cores fall into (729 + 3 · 9 + 2 · 9) / 6 orbits.
+    // By Burnside's lemma, the 9³ cores (states without their messages) fall into (729 + 3 · 9 + 2 · 9) / 6 orbits.
     #expect(result.holds && result.facts.coreCount == 129, "\(result)")
     // Messages from the other peer are dead, so few cores need a second state.
     #expect(result.distinctStates < 2 * 129)

@@ -5,7 +5,8 @@ import Testing
 
 @testable import Specs
 
-/// The smallest histories that tell models apart are as small as those that `Tests/Oracles/consistency.py --witnesses` finds.
+/// The smallest histories that distinguish consistency models are as small as those that
+/// `Tests/Oracles/consistency.py --witnesses` finds.
 @Test(.timed) func witnessesAreSmallest() throws {
   struct Witness: Decodable {
     var holds: String

@@ -87,7 +87,7 @@ import Testing
     // The size of an orbit divides the number of permutations.
     let permutations = Int(Symmetry(system).permutationCount)
     #expect(orbitSizes.values.allSatisfy { permutations % $0 == 0 }, sourceLocation: sourceLocation)
-    // By brute force: the least image under all permutations.
+    // Finds the least image under all permutations by brute force.
     let symmetry = Symmetry(system)
     let permuter = Permuter(symmetry)
     defer { permuter.deallocate() }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Specs
 
-/// Random walks find what is wrong with each model of Raft that must fail.
+/// Random walks find the violation in each Raft model that is expected to fail.
 @Suite(.timed) struct SimulationTests {
   static let failing = [
     "a restart that forgets the vote", "votes for any log", "entries after any log", "four terms, any entry committed",

@@ -8,7 +8,7 @@ extension Raft {
   fileprivate var majority: Int { Server.all.count / 2 + 1 }
 }
 
-/// That the specifications are a module whose types tests can use. What they claim is checked by `distcheck Specs`.
+/// Tests can import the specifications as a module. `distcheck Specs` checks their expected verdicts.
 struct SpecsTests {
   @Test func twoPhaseCommitHolds() throws {
     let result = try check(TwoPhaseCommit<3>())
@@ -20,8 +20,7 @@ struct SpecsTests {
     let result = try check(TwoPhaseCommit<3>(waitsForAll: false))
     #expect(!result.holds)
     #expect(result.counterexample?.steps.count == 4)
-    // Of the states in which one RM has committed and another aborted, the least has them first in the record, where the
-    // bits of a state begin.
+    // The search reports the least violating state, in which the first two resource managers disagree.
     #expect(result.description.contains("RMChooseToAbort(rm0)"))
     #expect(result.description.contains("RMRcvCommitMsg(rm1)"))
   }

@@ -4,7 +4,7 @@ import Testing
 @testable import DistCheckProver
 
 @Suite(.timed) struct HittingSetTests {
-  /// Ten positions, in two words, compared with all their subsets.
+  /// Compares the result with all subsets of ten bit positions, which span two words.
   @Test func findsOneWheneverThereIsOne() {
     let positions = [0, 1, 2, 30, 62, 63, 64, 65, 66, 100]
     var counts = (solved: 0, unsolved: 0)

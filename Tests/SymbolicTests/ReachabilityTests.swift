@@ -7,7 +7,7 @@ import Testing
 
 /// IC3 and the inference of lemmas, on random systems of three counters, compared with a naive search.
 @Suite(.timed, .needs(.z3)) struct ReachabilityTests {
-  /// If one counter has a value, another one gets a number added, modulo 4.
+  /// A rule that adds a number to one counter, modulo 4, if the tested counter has a given value.
   private struct Rule {
     var tested: Int
     var value: UInt64

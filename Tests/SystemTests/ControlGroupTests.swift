@@ -2,7 +2,7 @@ import DistCheckSystem
 import TestSupport
 import Testing
 
-/// The files of control groups, as systemd, Slurm, Kubernetes and Docker leave them.
+/// Reads cgroup files as systemd, Slurm, Kubernetes and Docker set them up.
 @Suite(.timed) struct ControlGroupTests {
   private func group(_ own: String, _ files: [String: String]) throws -> ControlGroup {
     let workspace = try Workspace()

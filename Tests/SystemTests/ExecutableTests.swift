@@ -3,9 +3,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The symbols of executables of other systems, which Zig links here, compared with those that `llvm-nm` lists.
+/// Links executables for other platforms with Zig, and compares their symbols with the output of `llvm-nm`.
 @Suite(.timed) struct ExecutableTests {
-  /// The target, the address of its headers in its file, and what precedes a name.
+  /// Each case has a target, the address of the executable's headers, and the prefix of its symbol names.
   static let targets: [(String, UInt64, String)] = [
     ("aarch64-macos", 0x1_0000_0000, "_"), ("aarch64-linux-gnu -fPIE -pie", 0x40, ""),
   ]

@@ -65,7 +65,7 @@ import TestSupport
     }
   }
 
-  /// From the entries of an automaton that begins at the first letter, it is the same as a word without a stem.
+  /// `accepts(constant:from:)` must give the right answer for a word that repeats one letter forever.
   @Test func acceptsConstantWords() throws {
     var generator = SplitMix64(seed: 1)
     for _ in Scale.first(400, of: 0..<2000) {
@@ -80,7 +80,7 @@ import TestSupport
     }
   }
 
-  /// Formulas for which a conjunct that follows from another one must not be forgotten, since its promise would be.
+  /// In these formulas, dropping a conjunct that another conjunct implies would lose an acceptance condition.
   @Test func keepsPromises() throws {
     let p = LTL.atom(0)
     let q = LTL.atom(1)

@@ -3,7 +3,7 @@ import DistCheckTemporal
 extension LTL {
   /// The value at a position by the definition, evaluating each position of the word separately.
   ///
-  /// Two rounds of the loop after the position show every suffix that there is.
+  /// Two iterations of the loop after the position cover every suffix.
   func isTrue(at position: Int, of word: Lasso) -> Bool {
     let here = word.normal(position)
     let later = here...here + word.stem.count + 2 * word.loop.count

@@ -1,12 +1,12 @@
 import DistCheckTemporal
 
-/// A property that is asked for often: Dwyer, Avrunin and Corbett, "Patterns in property specifications for finite-state
+/// A common property pattern from Dwyer, Avrunin and Corbett, "Patterns in property specifications for finite-state
 /// verification", ICSE 1999. Each occurs globally, before r, after q, between q and r, and after q until r.
 struct Pattern: Sendable, CustomStringConvertible {
   var formula: LTL
   /// p, q, r and s are atoms 0 to 3.
   var atoms: Int
-  /// The states of the automaton for its negation.
+  /// The number of states in the automaton for the negated formula.
   var statesOfNegation: Int
 
   var description: String { formula.description(atoms: ["p", "q", "r", "s"]) }

@@ -55,13 +55,13 @@ import Testing
   }
 
   @Test func entriesByWayOfOtherStates() throws {
-    // Two waiting halves, each with its entry.
+    // Each disjunct has its own state and its own entry.
     try expect(
       .eventually(.or(.and(p, .always(.not(q))), .and(r, .always(p)))), [[edge(0, 0, 2, 0)], [edge(1, 1, 0, 0)]],
       marks: 0, [entry(0, 1), entry(1, 4)], anywhere: true)
-    // Begins at the first letter.
+    // This automaton starts at the first letter.
     try expect(.and(p, .always(q)), [[edge(0, 2, 0, 0)]], marks: 0, [entry(0, 1)])
-    // No other state begins like it: what is common to its transitions is asked for at the entry.
+    // No other state starts in the same way, so the condition that its transitions share moves to the entry.
     try expect(
       .eventually(.and(p, .next(q))), [[edge(1, 0, 0, 0)], [edge(2, 2, 0, 0)], [edge(2, 0, 0, 0)]], marks: 0,
       [entry(0, 1)], anywhere: true)
@@ -86,15 +86,15 @@ import Testing
     let fair = (1..<6).reduce(LTL.always(.eventually(.atom(0)))) { .and($0, .always(.eventually(.atom($1)))) }
     let automaton = try BuchiAutomaton(fair)
     #expect(automaton.states.count == 1 && automaton.markCount == 6)
-    // One goal, one mark.
+    // Two `until` operators with the same goal share an acceptance mark.
     #expect(try BuchiAutomaton(.always(.and(.until(p, r), .until(q, r)))).markCount == 1)
-    // A mark that another one implies.
+    // A mark is dropped if another mark implies it.
     #expect(try BuchiAutomaton(.and(.always(.eventually(.and(p, q))), .always(.eventually(q)))).markCount == 1)
     // Marks of different components share numbers.
     #expect(try BuchiAutomaton(.or(.always(.eventually(p)), .next(.always(.eventually(q))))).markCount == 1)
   }
 
-  /// For each letter, a transition with fewer marks to the same target is not taken besides one with more.
+  /// If two transitions have the same letter and target, only the transition with more marks is kept.
   @Test func transitionsAreSeparate() throws {
     try expect(.always(.eventually(p)), [[edge(0, 1, 0, 1), edge(0, 0, 1, 0)]], marks: 1, [entry(0)])
     try expect(
@@ -103,7 +103,7 @@ import Testing
         [edge(0, 0, 1, 1), edge(0, 3, 0, 1), edge(1, 1, 2, 0)],
         [edge(0, 2, 0, 1), edge(1, 0, 2, 0)],
       ], marks: 1, [entry(0)])
-    // p ∧ q and p ∧ ¬q are one cube.
+    // The labels p ∧ q and p ∧ ¬q merge into p.
     try expect(.always(.or(.and(p, q), .and(p, .not(q)))), [[edge(0, 1, 0, 0)]], marks: 0, [entry(0)])
   }
 

@@ -20,7 +20,7 @@ package struct Outcome: Sendable {
   ///
   /// - Parameters:
   ///   - environment: Changes to the environment of the tests; nil removes a variable.
-  ///   - limit: After that time the process is killed: a test that hangs is to fail, not to hang.
+  ///   - limit: The time after which the process is killed, so that a hanging test fails.
   package static func of(
     _ program: URL, _ arguments: [String], in folder: URL, environment: [String: String?] = [:],
     limit: Duration = .seconds(300)

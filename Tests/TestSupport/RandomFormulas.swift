@@ -1,7 +1,7 @@
 public import DistCheckTemporal
 
 extension LTL {
-  /// A formula with about so many operators and leaves, over the first `atoms` atoms, some parts of which occur twice.
+  /// A random formula with about `nodes` nodes, over the first `atoms` atoms. Some subformulas occur twice.
   public static func random(nodes: Int, atoms: Int, using generator: inout SplitMix64) -> LTL {
     var parts: [(formula: LTL, nodes: Int)] = []
     return random(nodes, atoms, &parts, using: &generator)

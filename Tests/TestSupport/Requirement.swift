@@ -82,7 +82,7 @@ package struct Requirement: Sendable {
     return (try? await Outcome.of(URL(filePath: "/bin/sh"), ["-c", line], in: workspace.folder))?.code == 0
   }
 
-  /// For integration tests that go deeper than their neighbours, and take too long for CI.
+  /// Marks thorough integration tests that take too long for CI.
   package static let deep = Requirement(name: "DISTCHECK_TEST_DEEP=1, or DISTCHECK_TEST_SCALE=2 or more") {
     ProcessInfo.processInfo.environment["DISTCHECK_TEST_DEEP"] != nil || Scale.factor > 1
   }

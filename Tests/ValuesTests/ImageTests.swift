@@ -129,7 +129,8 @@ import Testing
     #expect(numbers.count > 50)
   }
 
-  /// Checkpoints and tokens depend on the numbers. This one comes from an implementation of SplitMix64 in Python.
+  /// Checkpoints and replay tokens depend on these hashes. The expected value comes from a Python
+  /// implementation of SplitMix64.
   @Test func numbersStayTheSame() { #expect(PooledContent(text: "distcheck").number == 0x5914_804F_1073_9ABC) }
 
   @Test func changesAreShownInsidePayloads() {

@@ -6,7 +6,7 @@ import Testing
 @Suite(.timed) struct ValueDriverTests {
   struct Board: Driver {
     var isThin: Bool = false
-    /// The state that replies to steps report, in place of the true one.
+    /// If set, the driver reports this state after each step instead of its real state.
     var reported: [String: Any]?
     var state: JobBoard.State = JobBoard.State()
 

@@ -5,7 +5,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Two ways of writing one server give one verdict.
+/// Equivalent ways to write a server must give the same verdict.
 @Suite(.timed) struct EquivalentHandlerTests {
   private enum Outcome: Hashable {
     case holds, violated
@@ -14,7 +14,7 @@ import Testing
     case other(String)
   }
 
-  /// `DISTCHECK_HANDLER_PAIRS` overrides the number.
+  /// The number of pairs to compare. `DISTCHECK_HANDLER_PAIRS` overrides it.
   private static var pairCount: Int {
     let given = ProcessInfo.processInfo.environment["DISTCHECK_HANDLER_PAIRS"].flatMap { Int($0) }
     return given ?? min(72 * Scale.factor, 1_000)
@@ -62,7 +62,8 @@ import Testing
     #expect(designs.contains { $0.isFaulty } && designs.contains { $0.threads > 1 && $0.crashes != .never })
   }
 
-  /// Interchangeable threads save states. Threads that fairness tells apart have all states of the repeated handler.
+  /// Interchangeable threads save states. If fairness distinguishes them, there are as many states as
+  /// with copies of the handler.
   @Test(arguments: [false, true])
   func anyIdleThreadTakesARequestOnlyUnderStrongFairness(isStrong: Bool) throws {
     var design = HandlerDesign()

@@ -3,19 +3,19 @@ import TestSupport
 
 /// A random server and its clients, which `HandlerSpecification` can write in several equivalent forms.
 struct HandlerDesign {
-  /// The aspect at which the property aims. The other features are random.
+  /// The feature that the property tests. The other features are random.
   enum Kind: CaseIterable { case race, connection, crash, duplicate, counter, name }
 
   enum Form {
-    /// The effect and the reply in one step, in two steps, and in a `Reply`.
+    /// The handler has its effect and replies in one step, in two steps, or inside a `Reply`.
     case oneStep, effectThenReply, effectInReply
-    /// Several threads, from `concurrency:` and from copies of the handler.
+    /// The handler has several threads, which come from `concurrency:` or from copies of the handler.
     case concurrent, repeated
   }
 
   /// A condition in the handler's body.
   enum Condition: CaseIterable {
-    /// These read a local that other requests write, but not with any small values.
+    /// These conditions read a local that other requests write, but small sample values do not reveal the read.
     case mixed, behindRareValue, computed
     /// No other request can change the result of these.
     case none, perRequest, steady
@@ -23,13 +23,13 @@ struct HandlerDesign {
     var isRacy: Bool { [.mixed, .behindRareValue, .computed].contains(self) }
   }
 
-  /// What uses the name of a handler or of its steps.
+  /// The construct that refers to a handler or its steps by name.
   enum Reference: CaseIterable { case isAt, fairness, formula, scenario, assertion }
 
   var kind: Kind = .crash
   var reference: Reference = .isAt
   var forms: [Form] = []
-  /// The number with which the property compares.
+  /// The constant that the property compares against.
   var threshold: Int = 1
   var threads: Int = 1
   var clients: Int = 1

@@ -2,7 +2,7 @@ import DistCheck
 
 /// One form of a `HandlerDesign`. Its actions are built at run time, so no design needs a compilation.
 ///
-/// A multi-step handler can lose a request in a crash before the request has had its effect. One of a single step
+/// A multi-step handler can lose a request in a crash before the request has had its effect. A single-step handler
 /// cannot. So the properties that compare those forms are violated only by too many effects, never by too few.
 struct HandlerSpecification: Specification {
   typealias Client = ID<Clients, 2>

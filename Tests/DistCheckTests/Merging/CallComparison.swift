@@ -4,7 +4,7 @@ import DistCheckKernel
 
 @testable import DistCheckLanguage
 
-/// Compares the search of a `CallDesign` with reduced calls with its plain search.
+/// Compares the searches of a `CallDesign` with and without call reduction.
 ///
 /// Equal verdicts would say little, so the two searches also have to reach exactly the same observations.
 struct CallComparison {
@@ -140,7 +140,7 @@ struct CallComparison {
 }
 
 extension CallDesign {
-  /// The system of the design. Systems of earlier designs must not be used any more.
+  /// Lowers the design to a transition system. This invalidates the systems of earlier designs.
   func lowered() throws -> TransitionSystem {
     // Otherwise designs would share their observations, and the numbers for programs would run out.
     LineTable.forgetPrograms(of: ID<Clients, 2>.Processes<CallerLocals>.self)

@@ -9,7 +9,7 @@ import Testing
 /// Checks random temporal properties under random fairness on 1 to 5 ranks, and compares the results with the naive
 /// check and with a single machine.
 @Suite(.timed) struct DistributedLivenessTests {
-  /// - Returns: Whether each temporal property has a lasso that goes round, one that stops, or none.
+  /// - Returns: For each temporal property, whether its counterexample loops or stops. Nil means that it has none.
   private func compare(_ label: String, _ ranks: Ranks, _ system: () throws -> TransitionSystem) throws -> [Bool?] {
     let result = try ranks.check(system)
     let lowered = try system()
@@ -65,7 +65,7 @@ import Testing
     if !Scale.isSmall { #expect(Set(outcomes).count == 3) }
   }
 
-  /// Symmetry, and many messages that are each fair.
+  /// Combines symmetry with a fairness condition for each of many messages.
   @Test(arguments: Scale.first(small: 1, ci: 3, of: 0..<200)) func nodesWithMessages(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var specification = RuledNodes(rules: .random(using: &generator))
@@ -83,7 +83,7 @@ import Testing
     }
   }
 
-  /// A pass looks for 64 conditions. The condition that decides is in the second one.
+  /// Each pass handles 64 fairness conditions. The decisive condition is in the second pass.
   @Test(arguments: [false, true]) func moreConditionsThanOnePassHas(isStrong: Bool) throws {
     struct Ring: Specification {
       var isStrong = false

@@ -21,7 +21,7 @@ import Testing
       table = .random(stateCount: encoding.words.count, instanceCounts: instanceCounts, using: &generator)
     }
 
-    /// All states are reached, and nothing is wrong.
+    /// Removes all violations, so that the search visits every reachable state.
     mutating func makeWhole() {
       table.broken = [[]]
       table.brokenSteps = []
@@ -71,7 +71,7 @@ import Testing
     expectSame(result, sample.onOneMachine, "seed \(seed), \(ranks.label)")
   }
 
-  /// Orbits, and a fault budget.
+  /// Combines symmetry reduction with a fault budget.
   @Test(arguments: Scale.first(4, of: 0..<200)) func symmetry(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = RuledNodes(rules: .random(using: &generator))
@@ -90,7 +90,7 @@ import Testing
     ranks.expectShares(result, "seed \(seed), \(ranks.label)")
   }
 
-  /// In an action, a property, the constraint or `mayStop`, on whichever rank.
+  /// An evaluation error in an action, a property, the constraint or `mayStop` is reported, whichever rank finds it.
   @Test(arguments: Scale.first(4, of: 0..<200)) func evaluationErrors(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: 50...150, using: &generator)
@@ -121,7 +121,8 @@ import Testing
     expectSame(result, Checker(system(), options: SearchOptions(threads: 1)).check(), "seed \(seed), \(ranks.label)")
   }
 
-  /// Trees are cut again, give way to uncompressed states, run out of numbers, and go to disk, on each rank at its own time.
+  /// Each rank independently reshapes its trees, switches to uncompressed states, runs out of node
+  /// numbers, or spills to disk.
   @Test(arguments: Scale.first(small: 2, ci: 4, of: 0..<48)) func storesThatChange(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: Scale.isSmall ? 800...1000 : 5000...6000, fields: 6...8, using: &generator)
@@ -182,7 +183,7 @@ import Testing
     }
   }
 
-  /// Each run has another number of ranks. It is stopped between levels, or by time in the middle of one.
+  /// Each run uses a different number of ranks. It stops between levels, or times out within a level.
   @Test(arguments: Scale.first(3, of: 0..<200)) func resumesOnAnyNumberOfRanks(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: 100...300, using: &generator)

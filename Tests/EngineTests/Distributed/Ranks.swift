@@ -26,7 +26,7 @@ struct Ranks {
 
   private let batch: Int
 
-  /// 1 to 5 ranks, and 1 to 3 of everything else.
+  /// A random configuration with 1 to 5 ranks. Its other numbers range from 1 to 3.
   static func random(using generator: inout SplitMix64) -> Ranks {
     func small() -> Int { Int.random(in: 1...3, using: &generator) }
     let batch = small()

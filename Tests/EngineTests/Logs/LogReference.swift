@@ -15,9 +15,9 @@ struct LogReference {
   }
 
   struct Step {
-    /// nil for any.
+    /// The action, or nil to allow any action.
     var action: Int?
-    /// For each parameter; nil for any. Fewer than there are parameters are known.
+    /// The value of each parameter, or nil to allow any value. Trailing parameters can be omitted.
     var arguments: [Int?]
   }
 
@@ -28,7 +28,7 @@ struct LogReference {
     func agrees(_ state: Int) -> Bool { state % modulus == rest }
   }
 
-  /// What a line says.
+  /// The steps and field values that a log line records.
   struct Line {
     /// An empty list allows any step.
     var alternatives: [[Step]]

@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// Random logs of random systems, followed by the engine, and by sets of numbers over tables.
+/// Compares the engine's trace validation with `LogReference`, on random logs of random systems.
 @Suite(.timed) struct LogTrackerTests {
   private typealias Reference = LogReference
 
@@ -112,7 +112,8 @@ import Testing
     }
   }
 
-  /// Events of several processes: accepted where some order that the constraints allow is accepted.
+  /// A log of several processes is accepted if some order of its events satisfies the constraints and
+  /// matches the system.
   @Test func partialOrders() throws {
     var accepted = 0
     var rejected = 0

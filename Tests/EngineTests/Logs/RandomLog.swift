@@ -97,7 +97,7 @@ struct RandomLog {
   }
 }
 
-/// Follows a random log by the definitions: every order, every hidden step, on plain values.
+/// A naive reference for trace validation. It tries every event order and every hidden step, on plain values.
 struct LogOracle {
   private struct Node: Hashable {
     var done: Set<Int>
@@ -105,7 +105,7 @@ struct LogOracle {
     var isBroken: Bool
   }
 
-  /// The most lines of a behaviour that breaks nothing, and of any behaviour.
+  /// The largest number of lines that a behaviour without violations matches. `most` also allows violations.
   private(set) var mostWhole = 0
   private(set) var most = 0
   /// Whether some step left the range of a value.

@@ -38,7 +38,8 @@ import Testing
 
     #expect(counts["total accepted", default: 0] + counts["partial accepted", default: 0] > 0, "\(counts)")
     if !Scale.isSmall { expectEveryOutcome(in: counts) }
-    // Trials are no proof, and here they are cut to one, two or three events, with hardly any confirmation.
+    // The reduction relies on sampling, which is limited here to at most three events, so it may
+    // rarely miss a behaviour.
     #expect(counts["missed by trials", default: 0] * 100 <= counts["reduced", default: 0], "\(counts)")
     print("random logs: \(counts.sorted { $0.key < $1.key })")
   }
@@ -65,12 +66,12 @@ import Testing
     return thresholds
   }
 
-  /// One file for each process, one for all in the order of the run, or one for all with process after process.
+  /// Writes the log as one file per process, as one file in chronological order, or as one file grouped by process.
   private func files(of log: RandomLog, in workspace: Workspace, _ generator: inout SplitMix64) throws -> [String] {
     let own = (0..<3).map { process in log.lines.filter { $0.process == process } }.filter { !$0.isEmpty }
     let parts =
       log.isTotal ? [log.lines] : [own, own, [log.lines], [own.flatMap { $0 }]].randomElement(using: &generator)!
-    // A file of which nothing is checked is an error of its own.
+    // A file without any checked line would cause an unrelated error.
     guard parts.allSatisfy({ $0.contains { $0.action != nil } }) else { return [] }
     return try parts.enumerated().map { try workspace.write("log-\($0)", log.text(of: $1)).path }
   }

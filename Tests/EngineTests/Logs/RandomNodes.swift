@@ -19,9 +19,10 @@ struct NodeRules {
 
   static let actionCount = 4
 
-  /// By action, then by the node's value, the shared one, and whether nobody, the node or another has the lock.
+  /// The effects, indexed by action and then by row. A row combines the node's value, the shared value and the lock's
+  /// owner (nobody, this node or another node).
   var effects: [[Effect?]] = []
-  /// At most so many nodes have the value 2.
+  /// The largest number of nodes that may have the value 2.
   var mostAtTwo = 3
   /// A change of the shared value that no step may make.
   var forbiddenChange = (from: -1, to: -1)

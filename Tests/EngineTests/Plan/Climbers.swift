@@ -1,9 +1,10 @@
 import DistCheck
 
-/// A small system on which every feature of a search has something to do.
+/// A small system that exercises every search feature.
 ///
-/// Three interchangeable climbers go up, and the state constraint keeps them close together. Beside them, one independent step
-/// writes a field that nothing reads, and sends a message that changes nothing. At the top, the only step changes nothing.
+/// Three interchangeable climbers go up, and the state constraint keeps them close together. Beside them, one
+/// independent step writes a field that nothing reads, and sends a message that changes nothing. At the top, the only
+/// step changes nothing.
 struct Climbers<Extra: ClimbersExtra>: ValueSpecification {
   typealias State = ClimbersState<Extra>
   typealias Climber = State.Climber
@@ -73,7 +74,7 @@ struct ClimbersState<Extra: ClimbersExtra>: ValueVariables {
   var spread: Int { height.max.value - height.min.value }
 }
 
-/// Further fields and actions, for the features that a state's type brings with it.
+/// Extra fields and actions, for the search features that depend on the state's type.
 protocol ClimbersExtra: ValueVariables {
   @ActionsBuilder<ClimbersState<Self>> static var actions: Actions<ClimbersState<Self>> { get }
   mutating func noteClimb()

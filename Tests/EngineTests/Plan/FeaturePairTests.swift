@@ -8,8 +8,8 @@ import Testing
 
 /// Every pair of features that a plan allows, compared with the plain search.
 ///
-/// A new feature has to be given a way to be used in `FeatureRun`, and its evidence in `wasActive`. Until then, this suite
-/// does not compile or fails.
+/// A new feature needs code in `FeatureRun` that enables it, and a check in `wasActive`. Until then, this suite does
+/// not compile or fails.
 @Suite(.timed) struct FeaturePairTests {
   struct Pair: CustomTestStringConvertible {
     var first: SearchFeature

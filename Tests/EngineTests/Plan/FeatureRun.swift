@@ -14,7 +14,7 @@ import TestSupport
 struct FeatureRun: Hashable {
   var features: Set<SearchFeature>
   var bug = ClimbersBug.none
-  /// Whether only the features that change the question are used, on the same specification.
+  /// Whether this is the reference run, which uses only the features that change what is checked.
   var isPlain = false
 
   /// These features decide what is checked. All others must leave the verdict alone.
@@ -101,7 +101,7 @@ struct FeatureRun: Hashable {
     return relation
   }
 
-  /// Makes every function admit to reading the whole state.
+  /// Declares that every function reads the whole state.
   private func traceByHand(_ system: inout TransitionSystem) {
     let size = system.layout.size
     func traced(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> (UnsafeRawPointer) -> Bool {
@@ -179,7 +179,7 @@ struct FeatureRun: Hashable {
     if uses(.tables) {
       options.tables = TableThresholds(rows: 1_000)
       options.tables.isTracedByHand = true
-      // A fault budget reads bytes behind the state, and does not say so. So "Slip" is left to the compiled code.
+      // A fault budget makes undeclared reads past the end of the state, so "Slip" must bypass the transition cache.
       options.tables.directInterval = 4
     }
     if uses(.tables) && uses(.sieve) {

@@ -121,7 +121,7 @@ import Testing
     #expect(outcome.code == 65)
     #expect(outcome.errors.hasPrefix("distcheck: lock.swift:\(mistake.advice)"), "\(outcome.errors)")
     #expect(outcome.errors.hasSuffix("\ndistcheck: lock.swift: does not compile\n"))
-    // Nothing of the library's own source, which the user may never have seen.
+    // The errors must not refer to the library's source, which the user may never have seen.
     #expect(!outcome.errors.contains("/Sources/Library/DistCheck/"), "\(outcome.errors)")
   }
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The model that is asked for is the one that is checked, whatever names there are and whatever a specification does.
+/// The command checks the requested model, even if names are unusual or the specification misbehaves.
 @Suite(.timed, .serialized) struct AnswerTests {
   let workspace = try! Workspace(in: Library.workspace)
 

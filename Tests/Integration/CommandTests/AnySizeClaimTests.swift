@@ -82,8 +82,8 @@ import Testing
     #expect(outcome.output.contains("it is violated at nodes=4; short searches found no violation"), "\(outcome)")
   }
 
-  /// `Outer` lists a type with other names for its sizes, and a type of its own name. `Spaced` lists itself, and its
-  /// like in another `Space`.
+  /// The models of `Outer` use a type with different size names, and another type named `Outer`. The models of `Spaced`
+  /// use that type itself, and the same type with a different `Space`.
   @Test func sizesAreThoseOfTheModelsOwnType() async throws {
     let workspace = try Workspace()
     let body = """
@@ -115,7 +115,7 @@ import Testing
       } }
       """)
     #expect(try await workspace.run("types.swift", "--model", "swapped").output.contains("for limit=3 nodes=2"))
-    // Commit c4f61c70 has printed this token, with the other names.
+    // Release c4f61c70 printed this token, using the other size names.
     #expect(
       try await workspace.run("types.swift", "--model", "swapped", "-D", "nodes=2", "--replay", "kybezv800000").output
         .contains("swapped"))

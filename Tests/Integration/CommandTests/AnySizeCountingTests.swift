@@ -1,7 +1,8 @@
 import TestSupport
 import Testing
 
-/// Copies of messages, sums and assumptions in `prove --any-size`. Each mistake shows only at sizes that are not compared.
+/// Copies of messages, sums and assumptions in `prove --any-size`. Each mistake shows only at sizes at which the
+/// formulas are not compared with the compiled code.
 @Suite(.timed, .serialized, .needs(.z3)) struct AnySizeCountingTests {
   private static let source = #"""
     import DistCheck

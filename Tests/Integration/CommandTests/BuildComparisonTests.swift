@@ -141,7 +141,7 @@ import Testing
     #expect(outcome.errors == "distcheck: interrupted before the comparison with an unoptimised build had finished\n")
   }
 
-  /// Sizes and constants are those of the model that is searched; a sweep compares its first combination.
+  /// The comparison uses the sizes and constants of the searched model. A sweep compares only its first combination.
   @Test func constants() async throws {
     #expect(try await run("--model always -D most=7").code == 0)
     #expect(try await run("--model effect -D most=3").code == 11)

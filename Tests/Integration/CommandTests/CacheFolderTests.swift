@@ -18,7 +18,7 @@ import Testing
     try await workspace.run("counter.swift", "--no-self-check", environment: environment)
   }
 
-  /// The entry of the specification. Beside it there may be one for the library.
+  /// The specification's cache entry. The cache may also have an entry for the library.
   private func entry() throws -> String {
     let entries = try workspace.entries().filter {
       try workspace.contents(of: "cache/\($0)/manifest").contains("counter.swift")
@@ -51,7 +51,7 @@ import Testing
     expectHolds(try await run())
     let real = try entry()
 
-    // Nobody else may even look into the folders that distcheck has made.
+    // Other users must have no access to the folders that distcheck creates.
     for path in [cache, "\(cache)/\(real)"] {
       #expect(try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int == 0o700)
     }
@@ -138,14 +138,14 @@ import Testing
     try FileManager.default.createSymbolicLink(atPath: entry.path, withDestinationPath: "../mine")
     expectHolds(try await run())
     #expect(try workspace.contents(of: "mine/program") == "precious")
-    // The folder itself.
+    // The cache folder itself can be a symbolic link.
     try FileManager.default.removeItem(atPath: cache)
     try FileManager.default.createSymbolicLink(atPath: cache, withDestinationPath: "elsewhere/cache")
     expectHolds(try await run())
     #expect(workspace.entries(in: "elsewhere/cache").contains(entry.lastPathComponent))
   }
 
-  /// From an empty cache, and with a cache whose only entry is damaged.
+  /// Ten concurrent runs succeed, both with an empty cache and with a damaged cache entry.
   @Test func tenAtOnce() async throws {
     // With no linker next to the compiler, a program needs no shared library from the cache.
     let real = try await workspace.shell("command -v swiftc").output.dropLast()

@@ -7,7 +7,7 @@ import Testing
 @Suite(.timed) struct CacheTests {
   let workspace: Workspace
 
-  /// A swiftc that notes each of its runs.
+  /// Installs a `swiftc` wrapper that logs each invocation.
   init() throws {
     workspace = try Workspace()
     try workspace.write("counter.swift", Fixture.counter.source)
@@ -25,7 +25,7 @@ import Testing
     return [
       "PATH": "\(workspace.folder.appending(path: "bin").path):\(path)",
       "DISTCHECK_CACHE": workspace.folder.appending(path: "cache").path,
-      // A test copies the library that lies beside the executable.
+      // A test copies the library that is next to the executable.
       "DISTCHECK_LIBRARY": nil,
     ]
   }
@@ -60,7 +60,7 @@ import Testing
     #expect(compilations == 2)
   }
 
-  /// A fresh checkout has other folders and times, and a build writes the same library again.
+  /// A fresh checkout changes paths and timestamps, but not the library's contents, so the cache stays valid.
   @Test func keyedByContent() async throws {
     let copied = try await workspace.shell(
       """

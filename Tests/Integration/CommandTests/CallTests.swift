@@ -8,7 +8,7 @@ import Testing
 
   private func path(_ name: String) -> String { Checkout.root.appending(path: name + ".swift").path }
 
-  /// Each model states its verdict.
+  /// Each model declares its expected verdict.
   @Test func verdicts() async throws {
     let outcome = try await workspace.run(path("Tests/Integration/CommandTests/Calls/verdicts"), "--optimize", "never")
     #expect(outcome.code == 0 && outcome.output.contains("all as expected"), "\(outcome.output)\(outcome.errors)")

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Draws, rates and quantities, from the text of a specification to the report.
+/// End-to-end tests of probabilistic model checking: random draws, rates and quantities.
 @Suite(.timed) struct ChanceTests {
   private func run(_ arguments: String...) async throws -> Outcome { try await run(arguments) }
 

@@ -26,7 +26,7 @@ import Testing
     FileManager.default.fileExists(atPath: workspace.folder.appending(path: name).path)
   }
 
-  // MARK: The same numbers
+  // MARK: Same results after resuming
 
   private static let searches: [String] = {
     let wide = "-D limit=\(Scale.size(5, nightly: 15))"
@@ -74,7 +74,7 @@ import Testing
     #expect(workspace.names(in: "disk") == [])
   }
 
-  /// A level that is explored to its end has one least violation, whoever resumes.
+  /// A fully explored level has a unique least violation, so a resumed search reports the same one.
   @Test func violationAfterTheResumption() async throws {
     let whole = try await run("../long.swift \(Long.wrong)")
     try await stop("../long.swift \(Long.wrong)")
@@ -84,7 +84,7 @@ import Testing
     #expect(resumed.token == whole.token)
   }
 
-  /// (m+1)^n states, n·(m+1)^n+1 generated, paths of up to n·m+1.
+  /// With n nodes and limit m, there are (m+1)^n distinct states and n·(m+1)^n+1 generated states. The depth is n·m+1.
   @Test func numbersAreThoseThatWereComputedByHand() async throws {
     try await stop("../long.swift \(Long.narrow)")
     // `--coverage` needs the optimised build.
@@ -185,7 +185,8 @@ import Testing
     let isSpilling = options.contains("--spill")
     var command = "../long.swift \(Long.narrow) \(options) --checkpoint saved --checkpoint-every 50ms"
     var generator = SplitMix64(seed: 1)
-    // The search waits in its last state, so it never ends before it is killed. A small one pauses, for checkpoints to be due.
+    // The search waits in its last state, so it never ends before it is killed. A small search also pauses, so that
+    // checkpoints become due.
     let environment = Fixture.long.environment + Hooks.waiting + (Scale.isNightly ? [:] : Hooks.pausing)
     for round in Scale.first(2, of: 0..<5) {
       let steps = Int.random(in: 1...Long.states, using: &generator)
@@ -213,7 +214,7 @@ import Testing
     if isSpilling { #expect(workspace.names(in: "disk") == []) }
   }
 
-  /// Killed between making its files and writing the first word of each.
+  /// Simulates a search that was killed after creating its files, but before writing to them.
   @Test func killedBeforeTheFirstWord() async throws {
     for name in ["saved/checkpoint.new", "disk/states", "disk/items"] { try workspace.write(name, "") }
     let outcome = try await run(
@@ -228,7 +229,7 @@ import Testing
 
   // MARK: Refusals
 
-  /// A checkpoint is changed, resuming is refused, and once the change is undone the search can be resumed.
+  /// A damaged checkpoint is refused, and can be resumed once the damage is undone.
   @Test func damaged() async throws {
     try await stop("../long.swift \(Long.narrow)")
     let file = workspace.folder.appending(path: "saved/checkpoint")

@@ -58,7 +58,7 @@ import Testing
     #expect(simulated.code == 12)
   }
 
-  /// A companion brings its continuations along, but not the files that it would be compiled `with` on its own.
+  /// A companion's `continued in` files are included, but its own `with` files are not.
   @Test func continued() async throws {
     try workspace.write("steps.swift", Self.specification("// distcheck: with shared/first.swift"))
     try workspace.write(
@@ -140,7 +140,7 @@ import Testing
     #expect(outcome.errors == "distcheck: specs: is a folder; --with needs a single specification\n")
   }
 
-  /// A checkpoint knows what was compiled with the file, wherever the search is resumed.
+  /// A checkpoint records the companion files, so the search can be resumed from any folder.
   @Test func resumed() async throws {
     try workspace.write("steps.swift", Self.specification())
     try workspace.write("numbers.swift", Self.library(most: 999))

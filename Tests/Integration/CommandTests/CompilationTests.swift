@@ -33,7 +33,7 @@ import Testing
     #expect(!outcome.errors.contains("contextual base"))
   }
 
-  /// Refused without a compiler.
+  /// These files are refused before the compiler runs.
   @Test(arguments: [
     ("let x = 1", "is not a specification: it does not declare a \"struct Name: Specification\""),
     ("", "is not a specification: it does not declare a \"struct Name: Specification\""),

@@ -6,7 +6,7 @@ import Testing
 @Suite(.timed) struct CompilerTests {
   let workspace = try! Workspace()
 
-  /// A file of specifications beside these tests; each of its models says how many states it has.
+  /// Loads a specification file from `Shapes`. Each of its models declares its expected state count.
   private func shapes(_ name: String) throws -> String {
     let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appending(path: "Shapes")
     return try String(contentsOf: folder.appending(path: name), encoding: .utf8)
@@ -15,10 +15,10 @@ import Testing
   /// The small files are joined, so that they share an optimised build.
   @Test(
     arguments: [
-      // Values without information, of which the optimiser of Swift 6.3 gives undefined addresses; large enums that
+      // These test zero-sized values, to which the Swift 6.3 optimiser gives undefined addresses; large enums that
       // change their case in place; and slots beyond the end of a list.
       (["without-information.swift", "left-over.swift", "truncation.swift"], 5 + 3 + 2),
-      // Crash the optimiser of Swift 6.3 unless it is told to leave arguments whole.
+      // These specifications crash the Swift 6.3 optimiser, unless it is told not to split arguments.
       (["maps.swift"], 28),
       // The Swift 6.3 optimiser loses writes to inline arrays, which changes the state counts.
       (["inline-arrays.swift"], 36),
@@ -55,7 +55,7 @@ import Testing
   private var cache: String { workspace.folder.appending(path: "cache").path }
 
   @Test(arguments: [
-    // The driver outlives the frontend that has died.
+    // The Swift driver survives and reports that its frontend has crashed.
     ("echo 'error: compile command failed due to signal 6 (use -v to see invocation)' >&2; exit 1", "signal 6"),
     ("echo 'Stack dump:' >&2; kill -ABRT $$", "signal 6"),
     ("echo 'kill: no words' >&2; kill -SEGV $$", "signal 11"),

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `-D name=value`.
+/// Tests setting constants and sizes with `-D name=value`.
 @Suite(.timed) struct ConstantTests {
-  /// Setting, distinct and generated states.
+  /// Each case has a setting, and the expected numbers of distinct and generated states.
   @Test(arguments: [
     ("limit=1", 16, 57), ("byte=255", 32, 121), ("flag=false", 8, 15), ("color=green", 32, 129), ("level=4", 32, 121),
     ("transport=fifo.losing", 32, 137), ("transport=growing", 32, 121), ("size=1", 16, 45), ("size=3", 64, 305),
@@ -117,7 +117,7 @@ import Testing
 
   // MARK: Other sizes
 
-  /// Its assumption is that every constant has the value that the model gave it.
+  /// This specification assumes that every constant has the value that the model gave it.
   private static let carried = """
     import DistCheck
 

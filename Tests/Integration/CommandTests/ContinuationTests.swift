@@ -64,7 +64,7 @@ import Testing
       outcome.code == 70 && outcome.errors.contains("no further: the search ran out of memory"), "\(outcome.errors)")
   }
 
-  /// actionlint does not look into the steps of an action, so they are made those of a workflow.
+  /// actionlint does not check the steps of an action, so the test wraps them in a workflow.
   @Test(.needs(.tool("actionlint", isMandatoryInCI: true), .python(module: "yaml")))
   func workflowsAreValid() async throws {
     let outcome = try await workspace.shell(

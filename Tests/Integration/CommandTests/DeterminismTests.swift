@@ -4,7 +4,7 @@ import Testing
 
 /// Every search detects code that depends on more than the state, without needing an option.
 @Suite(.timed) struct DeterminismTests {
-  /// Counts to nine; something in it depends on more than the state.
+  /// Counts to nine. In each model, some code depends on more than the state.
   private static let hidden = Fixture(
     name: "hidden.swift",
     source: """

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// `distcheck diff` goes by what states and steps are, not by how they are declared.
+/// `distcheck diff` compares the states and steps themselves, regardless of how they are declared.
 @Suite(.timed) struct DiffTests {
   /// The new version declares fields and cases in the opposite order, and two of its models behave differently.
   private static func version(isNew: Bool) -> String {

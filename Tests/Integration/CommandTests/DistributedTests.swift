@@ -40,7 +40,7 @@ import Testing
     #expect(together.code == 12)
   }
 
-  /// One machine refutes the claim.
+  /// A search on a single machine refutes the claim, so the distributed search must not say that it holds.
   @Test func aQuantityThatIsNotComputedDoesNotHold() async throws {
     try workspace.write(
       "coin.swift",
@@ -211,7 +211,7 @@ import Testing
 
   @Test func withoutTheRightMPI() async throws {
     let command = "\"$distcheck\" verdicts.swift --model holds --distributed"
-    // What the launcher of Open MPI tells its ranks, and MPICH does not read.
+    // Open MPI's launcher sets these variables for its ranks. MPICH ignores them.
     let foreign: [String: String?] = ["OMPI_COMM_WORLD_RANK": "0", "OMPI_COMM_WORLD_SIZE": "4"]
     expectOneLine(try await shell(command, environment: foreign), code: 70, "has started 4 ranks, but MPICH")
     expectOneLine(

@@ -170,7 +170,7 @@ import Testing
     #expect(try await drive("reply = {'holder': 0}", "--log map.swift --walks 2").code == 12)
   }
 
-  /// Its driver delivers and loses any message that it is asked for.
+  /// The driver in this test delivers or drops any message on request.
   @Test func networks() async throws {
     try workspace.write(
       "net.swift",
@@ -219,7 +219,8 @@ import Testing
     }
   }
 
-  /// Runs the command in its first line. A stub's state never changes, so the first step that changes something differs.
+  /// Generates a driver stub, and runs the command in the stub's first line. A stub's state never changes, so the first
+  /// step that changes something differs.
   private func runStub(_ language: String, _ file: String) async throws {
     let stub = try await workspace.run("drive", specification, "--stub", language).output
     try workspace.write(file, stub)

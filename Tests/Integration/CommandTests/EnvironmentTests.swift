@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Faults, from the command line to the report.
+/// End-to-end tests of fault injection.
 @Suite(.timed, .serialized) struct EnvironmentTests {
-  /// A value on two nodes: lost by one crash of the first, or by two of the second's messages.
+  /// A value is stored on two nodes. One crash or two lost messages are enough to lose it.
   private static let specification = """
     import DistCheck
 

@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Each field that the mapping of etcd's log reads, changed one at a time: the log is then rejected at that very line. It takes
-/// some minutes of one processor, and needs the log, which is not part of the package, and Python.
+/// Changing any field that the etcd mapping reads must get the log rejected at that line. The test takes several
+/// CPU-minutes. It needs Python and the log, which is not part of the package.
 @Suite(.timed) struct EtcdFieldTests {
   private static let root = Checkout.root
   private static let log = root.appending(path: "../shared/traces/larger/etcd-raft/example.ndjson").path

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A specification that fails while it runs: exit code 75, where it failed, and the steps that lead there.
+/// An evaluation error gives exit code 75, and the report shows its location and a trace.
 @Suite(.timed) struct EvaluationErrorTests {
-  /// Model, line, place, message.
+  /// Each case has a model, and the expected line, place and message of its error.
   private static let faults: [(String, Int, String, String)] = [
     ("guardOverflow", 33, "action Count", "arithmetic overflow"),
     ("always", 60, "property \"some\"", "arithmetic overflow"),

@@ -31,7 +31,7 @@ import Testing
     #expect(replay.output.contains("phase[0]: waiting → holding"))
   }
 
-  /// A step that fails, or does not come to its end, is shown as such, and the others can be taken.
+  /// The explorer marks a step that traps or never returns, and the other steps remain available.
   @Test func failingSteps() async throws {
     try workspace.write(
       "failing.swift",

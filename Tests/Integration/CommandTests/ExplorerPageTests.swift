@@ -20,7 +20,7 @@ import Testing
 
     """
 
-  /// Talks to the browser by its own protocol.
+  /// A script that controls the browser through the DevTools protocol.
   private static let visitor = """
     import json, re, subprocess, sys, time, urllib.request, websocket
     page = open("address").read().strip()

@@ -29,7 +29,7 @@ import Testing
     #expect(results.count == findings.count)
   }
 
-  /// Alone on standard output, so that it can be piped.
+  /// Standard output contains only the trace, so that it can be piped.
   @Test func traceFormat() async throws {
     let outcome = try await Library.run(.values, "--trace-format", "mermaid")
     #expect(outcome.code == 12)
@@ -117,7 +117,7 @@ import Testing
     #expect(try contents("summary").hasPrefix("before\n### values.swift\n\n| property | result | 1 |\n"))
   }
 
-  // MARK: What cannot be written
+  // MARK: Unwritable paths
 
   /// Unwritable paths are reported before the search, and only regular files are overwritten.
   @Test func refusals() async throws {

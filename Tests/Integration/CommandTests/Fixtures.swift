@@ -5,8 +5,8 @@ extension Fixture {
   static let counter = Fixture(name: "counter.swift", source: counter())
 
   /// - Parameters:
-  ///   - fields: More of the state.
-  ///   - members: More of the specification.
+  ///   - fields: Extra declarations for the state.
+  ///   - members: Extra declarations for the specification.
   static func counter(fields: String = "", members: String = "", mayStop: String = "s.n == 3") -> String {
     """
     import DistCheck
@@ -286,7 +286,7 @@ extension Fixture {
 
       """)
 
-  /// More states than any machine explores, with `Hooks`. With `-D hangs=true` the first step never ends.
+  /// A specification that is too large to finish, and uses `Hooks`. With `-D hangs=true` the first step never ends.
   static let large = Fixture(
     name: "large.swift",
     source: """

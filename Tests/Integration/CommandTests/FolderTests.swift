@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Paths: folders, several at once, and names that are not plain.
+/// Tests path arguments: folders, multiple paths and unusual names.
 @Suite(.timed) struct FolderTests {
   let workspace = try! Workspace()
 

@@ -55,7 +55,8 @@ import Testing
     let body = Array(words(intact).dropLast(2))
     try #require(sealed(body) == intact)
     var random = SplitMix64(seed: model.count)
-    // Notes, identity, spill, counters, coverage, lengths of two witnesses.
+    // The header has the notes, the identity, the spill data, the counters, the coverage and the
+    // lengths of two witnesses.
     let head = beginning(of: body)
     for _ in Scale.first(6, of: 0..<60) {
       let place = Int.random(in: 2..<(random.chance(0.5) ? head : body.count), using: &random)
@@ -127,7 +128,7 @@ import Testing
     for start in stride(from: 0, to: bytes.count, by: 8) {
       note.append(bytes[start...].prefix(8).reversed().reduce(0) { $0 << 8 | UInt64($1) })
     }
-    // Before the first option.
+    // Finds the position just before the first stored option.
     var place = 3
     for _ in 0..<2 { place += 1 + (Int(body[place]) + 7) / 8 }
     body.insert(contentsOf: note, at: place)

@@ -2,7 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A deadlock behind `guard … else { return }` keeps its released verdict, so every format has to warn of it.
+/// For compatibility, a deadlock that `guard … else { return }` hides does not change the verdict. So every report
+/// format must warn about it.
 @Suite(.timed, .serialized) struct HiddenDeadlockTests {
   /// Two threads take two locks in opposite orders.
   private static let locks = """

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck history --object`: a type that the user has written.
+/// Tests `distcheck history --object` with user-defined types.
 @Suite(.timed) struct HistoryObjectTests {
   private static let examples = Checkout.root.appending(path: "Examples/Histories")
 
@@ -18,7 +18,7 @@ import Testing
     try await workspace.shell("\"$distcheck\" history \(arguments)")
   }
 
-  /// The lease is not deterministic, and serves a specification as well.
+  /// The lease is nondeterministic, and a specification can use the same type.
   @Test func lease() async throws {
     try copy("lease.swift")
     try copy("lease.ndjson")
@@ -49,7 +49,8 @@ import Testing
       try await history("other.ndjson --object revisions.swift --model linearizable --function erase=delete").code == 0)
   }
 
-  /// Keys keep objects apart. Code that traps, never returns or breaks its word ends the command, which names the operation.
+  /// Each key has its own object. Code that traps, never returns or breaks its contract ends the
+  /// command, which names the operation.
   @Test func keysAndFailures() async throws {
     try workspace.write(
       "counter.swift",

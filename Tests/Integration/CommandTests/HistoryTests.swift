@@ -124,7 +124,7 @@ import Testing
     }
   }
 
-  /// What an answer says about models; those that a history is not checked against do not count.
+  /// The verdicts that a published answer implies, for the models that the history is checked against.
   private static func expected(question: String, answer: String) -> [String: Bool] {
     if question == "linearizable" {
       return ["linearizable": answer == "true", "strict-serializable": answer == "true"]

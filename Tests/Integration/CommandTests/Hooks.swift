@@ -18,7 +18,7 @@ enum Hooks {
     "until \(condition); do kill -0 $! || exit 99; sleep 0.02; done"
   }
 
-  /// Without Foundation, which takes seconds to compile.
+  /// The hooks as Swift source. They avoid importing Foundation, which takes seconds to compile.
   static let source = """
     #if canImport(Glibc)
       import Glibc
@@ -71,7 +71,7 @@ extension Workspace {
   /// Runs `distcheck`, and kills all its processes at once, soon after the search has taken that many steps or has begun to
   /// wait. The search may end before that. Its output goes to the files `out` and `errors`.
   func killSearch(_ arguments: String, afterSteps steps: Int, environment: [String: String?]) async throws {
-    // The pipe ends only when the last of the processes is gone, and with it the lock on the folder.
+    // The pipe closes only when the last process has exited and released the folder's lock.
     _ = try await shell(
       """
       rm -rf begun waits

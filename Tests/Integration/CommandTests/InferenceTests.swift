@@ -6,7 +6,7 @@ import Testing
 @Suite(.timed, .needs(.z3)) struct InferenceTests {
   private static let folder = Checkout.root.appending(path: "Benchmarks/proofs")
 
-  /// The time limit is far away, so that the speed of the machine decides nothing.
+  /// The time limit is generous, so the result does not depend on the machine's speed.
   @Test(
     .needs(.deep), arguments: Scale.first(1, of: ["toy-consensus", "lock-server", "sharded-kv", "two-phase-commit"]))
   func lemmasAreTriedAtTheNextSizeAndCanBePasted(_ name: String) async throws {
@@ -27,7 +27,7 @@ import Testing
     #expect(pasted.output.contains("with the help of \"lemma 1\""))
   }
 
-  /// Each property needs a lemma about a part whose name in Swift is not that of its layout.
+  /// Each property needs a lemma about a value whose Swift name differs from its name in the layout.
   @Test(.needs(.deep)) func lemmasAboutOddPartsCompile() async throws {
     let workspace = try Workspace()
     let source = """

@@ -18,7 +18,7 @@ import Testing
     _ = try await workspace.shell("ln -s '\(built)/libDistCheckArchive.a' library")
     let outcome = try await workspace.run("counter.swift", environment: environment)
     #expect(outcome.code == 0 && outcome.errors.isEmpty, "\(outcome.errors)")
-    // The second run finds its program: no compiler can write a file now.
+    // The second run must use the cached program, because the file size limit would stop a compiler.
     let again = try await workspace.shell("ulimit -f 8; \"$distcheck\" counter.swift", environment: environment)
     #expect(again.code == 0, "\(again.errors)")
   }
@@ -45,7 +45,7 @@ import Testing
       "\"$distcheck\" new lease --style actions && python3 '\(Checkout.script("edit.py"))' lease.swift")
     #expect(outcome.output.contains(/errors: \["Cannot convert value of type 'ID<Clients, 2>'[^"]*"\]/), "\(outcome)")
     #expect(outcome.output.contains(/completion: .*'send\(/))
-    // The declaration, and then its documentation.
+    // The hover text shows the declaration, followed by its documentation.
     #expect(outcome.output.contains(/(?s)hover: .*func send.*```\s+\w/))
   }
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--json`, field by field as Documentation and DESIGN.md promise it.
+/// Checks each field of the `--json` output against the documented format.
 @Suite(.timed) struct JSONTests {
   typealias Object = [String: Any]
 
@@ -51,7 +51,7 @@ import Testing
 
     """
 
-  /// One object for every model and every file, whatever happens.
+  /// Every model and file gets a JSON object, even if it could not be checked.
   @Test func whatCouldNotBeChecked() async throws {
     let workspace = try Workspace()
     try workspace.write("refused.swift", Self.refused)
@@ -263,7 +263,7 @@ import Testing
     #expect(steps.map { $0["title"] as? String } == ["Initial state", "See(0)", "See(1)"])
   }
 
-  /// One line, members by name.
+  /// The value as one line of JSON with sorted keys.
   private func canonical(_ value: Any?) -> String {
     let data = try? JSONSerialization.data(
       withJSONObject: value ?? NSNull(), options: [.sortedKeys, .fragmentsAllowed, .withoutEscapingSlashes])

@@ -56,11 +56,11 @@ import Testing
       try #require(kills + ends < 10 * Self.kills)
       let resumes = FileManager.default.fileExists(atPath: checkpoint)
       let command = resumes ? "resume saved" : begin
-      // A kill between the removal of a checkpoint that is done with and of its files on disk leaves the latter behind.
+      // A kill can leave the spill files behind after the finished checkpoint has been removed.
       if !resumes { try? FileManager.default.removeItem(at: workspace.folder.appending(path: "disk")) }
       if kills < Self.kills {
-        // Every other round waits in the last state, so some are certain to be killed. A small search pauses, for
-        // checkpoints to be due.
+        // Every other round waits in the last state, so some are certain to be killed. A small search pauses, so that
+        // checkpoints become due.
         let waiting = (kills + ends) % 2 == 0 ? Hooks.waiting : [:]
         try await workspace.killSearch(
           "\(command) --json", afterSteps: Int.random(in: 1...2 * Self.states, using: &generator),

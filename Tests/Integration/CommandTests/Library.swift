@@ -19,10 +19,10 @@ enum Library {
     }
   }()
 
-  /// In the build folder, so that the next run of the tests finds it too.
+  /// The cache is in the build folder, so that later test runs can reuse it.
   static var cache: URL { Executable.folder.appending(path: "test-cache") }
 
-  /// Runs the command in the folder, on a fixture that is compiled by now.
+  /// Waits until the fixture is compiled, and then runs the command on it in the shared folder.
   static func run(
     _ fixture: Fixture, _ arguments: String..., environment: [String: String?] = [:]
   ) async throws -> Outcome {

@@ -117,7 +117,7 @@ import Testing
     #expect(outcome.output.contains("  overtaken: violates \"served\"\n"))
   }
 
-  /// The verdict says what was left out, and an expectation of that is not judged.
+  /// The verdict says which properties were skipped, and expectations about them are not checked.
   @Test func safety() async throws {
     let outcome = try await Library.run(.lock, "--safety", "--verbose")
     #expect(outcome.code == 0)
@@ -203,7 +203,7 @@ import Testing
 
   // MARK: Mistakes
 
-  /// A mistake in the model itself has the model's line.
+  /// A mistake in a model's declaration is reported at the model's line.
   @Test(arguments: [
     ("misspelt", ":30", "the model sets the fairness of \"Gnarl\", but there is no such action"),
     (
@@ -266,7 +266,7 @@ import Testing
     {
       let text = source.replacing("SECOND", with: second).replacing("PARAMETERS", with: parameters)
       try workspace.write("group.swift", text)
-      // A alone forever is fair to the group.
+      // A behaviour that takes only A forever satisfies the group's fairness.
       let together = try await workspace.run("group.swift")
       #expect(together.code == 13, "\(second): \(together.output)\(together.errors)")
       #expect(together.output.contains("weak fairness of step("))
@@ -276,7 +276,7 @@ import Testing
     }
   }
 
-  /// A model's own fairness is looked at, too.
+  /// Fairness groups are also validated when a model sets them.
   @Test func groupsThatAreNone() async throws {
     let workspace = try Workspace()
     try workspace.write(

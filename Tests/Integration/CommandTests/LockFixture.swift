@@ -1,5 +1,5 @@
 extension Fixture {
-  /// A lock that is granted to whoever comes first, or to somebody else.
+  /// A lock that is not necessarily granted in the order of the requests.
   static let lock = Fixture(
     name: "lock.swift",
     source: """

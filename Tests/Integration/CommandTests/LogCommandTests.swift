@@ -21,7 +21,7 @@ import Testing
     ("ring-election", ""), ("raft", ""),
   ]
 
-  /// What a specification writes is accepted, by both strategies; a changed log is judged as it says.
+  /// Both strategies accept a generated log. A mutated log gets the verdict that it declares.
   @Test(arguments: Scale.first(1, of: models)) func writtenLogs(name: String, model: String) async throws {
     let specification = Self.specification(name)
     let choice = model.isEmpty ? "" : "--model '\(model)'"

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// The first reading of a log, which finds the sizes of its mapping.
+/// Tests the first pass over a log, which determines the sizes for its mapping.
 @Suite(.timed, .needs(.deep)) struct LogPreviewTests {
   private let workspace = try! Workspace()
   private let verify = """

@@ -75,7 +75,7 @@ enum Long {
   static let generated = 4 * states + 1
   static let depth = 4 * limit + 1
 
-  /// All but the last state can go up, all but m^4 can go back; only what goes up goes deeper.
+  /// `Up` is enabled in all states but the last, and `Back` in all but m^4 states. Only `Up` reaches a deeper level.
   static var coverage: [[Int]] {
     let back = 4 * states / (limit + 1)
     let up = 4 * states - back
@@ -89,7 +89,7 @@ extension Workspace {
     try await shell("exec \"$distcheck\" \(arguments)", environment: Fixture.long.environment + environment)
   }
 
-  /// The same, but `--timeout` stops the search: its pauses alone take many times as long.
+  /// Like `search`, but the search pauses for so long that `--timeout` always stops it.
   func searchUntilTimeout(_ arguments: String) async throws -> Outcome {
     try await shell(
       "exec \"$distcheck\" \(arguments) --timeout 200ms", environment: Fixture.long.environment + Hooks.pausing,

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Counterexamples that are too long to read, and too long for one frame.
+/// Tests counterexamples that are too long to print in full, or to send in one message frame.
 @Suite(.timed) struct LongTraceTests {
   private let workspace: Workspace
 
@@ -33,7 +33,7 @@ import Testing
     #expect(text.code == 12)
     #expect(text.output.contains("n: 98 → 99\n      … 401 steps; shown by --full\n      502. Tick\n"))
     #expect(text.output.contains("      601. Tick\n             n: 599 → 600\n"))
-    // An export needs all steps, and the text is the same then.
+    // An export fetches all steps, which must not change the printed text.
     let exported = try await workspace.run("ticks.swift", "--trace-format", "json", "--trace-to", "trace.json")
     #expect(exported.stableOutput == text.stableOutput)
     #expect(try await workspace.run("ticks.swift", "--full").output.contains("      300. Tick\n"))

@@ -16,7 +16,7 @@ import Testing
     try await workspace.search("../long.swift \(arguments)", environment: environment)
   }
 
-  /// 46^4 and 41^4 states, of which none takes less than four bytes.
+  /// The models have 46^4 and 41^4 states, and each state takes at least four bytes.
   @Test(.needs(.nightly), arguments: ["--model narrow -D limit=45", "--model wide -D limit=40"])
   func memoryIsUsedUp(search: String) async throws {
     let outcome = try await run("\(search) --memory 16M")
@@ -78,15 +78,15 @@ import Testing
     #expect(workspace.names(in: "disk") == [])
   }
 
-  /// Items are spilled before states. Their encoding depends on the tree's cuts, so the cuts must not change
-  /// afterwards.
+  /// Frontier entries are spilled before states. Their encoding depends on the tree's shape, so the shape must not
+  /// change afterwards.
   @Test(.needs(.nightly)) func cutsStayOnceItemsAreOnDisk() async throws {
     try workspace.write("cuts.swift", Self.cuts)
     let outcome = try await workspace.shell(
       "exec \"$distcheck\" cuts.swift --memory 16M --spill disk --json", environment: Workspace.optimized)
     #expect(outcome.errors.isEmpty)
     let numbers = try #require(Numbers(outcome))
-    // 1 + 600 + 600 × 600, and the one in which the property is false.
+    // There are 1 + 600 + 600 × 600 states, plus the violating state.
     #expect(numbers.distinct == 360_602)
     #expect(outcome.code == 0)
     #expect(try #require(outcome.report?["spilledBytes"] as? Int) > 0)
@@ -123,7 +123,7 @@ import Testing
     }
     """
 
-  /// A disk that is full, as far as this process can tell.
+  /// A file size limit simulates a full disk.
   @Test(.needs(.deep)) func diskIsFull() async throws {
     try workspace.write("disk/.keep", "")
     // The limit would stop the linker, too, so the optimised build is made before.
@@ -140,7 +140,7 @@ import Testing
     #expect(workspace.names(in: "disk") == [".keep"])
   }
 
-  /// The checkpoint before the one that cannot be written is still there.
+  /// If a checkpoint cannot be written, the previous checkpoint survives.
   @Test func diskIsFullForACheckpoint() async throws {
     let outcome = try await workspace.shell(
       """

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The cache and checkpoints on file systems as clusters have them. A preloaded library stands in for these.
+/// Tests the cache and checkpoints on network file systems, which a preloaded library simulates.
 @Suite(.timed, .needs(.tool("cc", isMandatoryInCI: true), .file("/proc/self/exe"))) struct NetworkFileSystemTests {
   private static let library = """
     #define _GNU_SOURCE

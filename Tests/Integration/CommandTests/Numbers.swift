@@ -1,8 +1,8 @@
 import Foundation
 import TestSupport
 
-/// What a search has counted and found, from `--json`: the same however often it was interrupted, by whatever number of
-/// threads it is done, and wherever states are kept.
+/// The counts and verdicts in a `--json` report. They must not depend on interruptions, the thread
+/// count or the storage.
 struct Numbers: Equatable {
   var verdict: String
   var distinct: Int
@@ -46,7 +46,7 @@ struct Numbers: Equatable {
     return numbers
   }
 
-  /// Without the tokens of traces.
+  /// Drops the replay tokens.
   func ignoringTraces(_ ignores: Bool = true) -> Numbers {
     var numbers = self
     if ignores { numbers.properties = properties.map { String($0[..<($0.lastIndex(of: " ") ?? $0.endIndex)]) } }

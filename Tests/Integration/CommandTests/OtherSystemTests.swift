@@ -10,7 +10,8 @@ import Testing
     return try await workspace.shell("clang -shared -fPIC mock.c -o mock.so && LD_PRELOAD=$PWD/mock.so \(line)")
   }
 
-  /// As on macOS. A spill clears the table, and entries that stayed in it would hide states.
+  /// Simulates macOS, where `madvise` does not zero pages. A spill must still clear the table, because stale entries
+  /// would hide states.
   @Test(.needs(.deep)) func adviceKeepsTheContentsOfPages() async throws {
     try workspace.write(
       "grid.swift",

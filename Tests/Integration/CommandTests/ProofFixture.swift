@@ -75,7 +75,7 @@ enum ProofSources {
     }
     """
 
-  /// The lock is taken while somebody is inside: without that, one more could enter.
+  /// The proof needs the lemma that the lock is taken while a client is inside. Otherwise a second client could enter.
   static let lock: String = """
     import DistCheck
 

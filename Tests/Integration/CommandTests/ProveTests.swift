@@ -68,7 +68,7 @@ import Testing
   /// After a timeout, the partial results are reported and the SMT queries are written.
   @Test(.needs(.z3, .nightly)) func stopsInTime() async throws {
     let workspace = try Workspace()
-    // The solver never ends this proof. The time is doubled until the translation fits into it.
+    // The solver never finishes this proof. The timeout is doubled until there is enough time for the translation.
     var outcome = Outcome(code: 20, output: "", errors: "stopped")
     for seconds in [5, 10, 20, 40, 80, 160] where outcome.output.isEmpty && outcome.errors.contains("stopped") {
       outcome = try await workspace.shell(
@@ -109,8 +109,8 @@ import Testing
     #expect(answers.output.contains(#/the same answers: \d+ sat, [1-9]\d* unsat/#), "\(answers.output)")
   }
 
-  /// Formulas and compiled code say the same of networks, lists, sets and maps, and of choices from what a state holds.
-  /// `Tests/agreement` asks that of all specifications.
+  /// The formulas agree with the compiled code for networks, lists, sets, maps and state-dependent parameters.
+  /// `Tests/agreement` checks this for all specifications.
   @Test(
     arguments: Scale.first(
       1, of: ["token-ring", "two-phase-commit", "paxos", "raft", "pbft", "crdt-set", "crdt-operations"]))
@@ -123,8 +123,8 @@ import Testing
     #expect(outcome.output.contains("\"untranslated\":[]"))
   }
 
-  /// Only the last of many initial states leads to a violation, and only after four million states. No invariant that is true
-  /// of the first states only may prove that it does not.
+  /// Only the last of many initial states leads to a violation, and only after four million states. An invariant that
+  /// holds only in the early states must not lead to a false proof.
   @Test(.needs(.z3)) func nothingIsProvedFromTheFirstStatesAlone()
     async throws
   {
@@ -135,7 +135,7 @@ import Testing
     }
   }
 
-  /// Formulas speak of the transport that the first initial state has.
+  /// The formulas assume that the transport is always that of the first initial state.
   @Test(.needs(.z3), arguments: [("Switching", "the state after Switch"), ("Mixed", "an initial state")])
   func transportsThatChange(model: String, part: String) async throws {
     let outcome = try await prove("--model \(model)")
@@ -146,7 +146,7 @@ import Testing
   /// Z3 installs its own SIGINT handler while it solves a query.
   @Test(.needs(.z3, .pgrep, .file("/proc/self/maps"), .nightly)) func controlCEndsAProof() async throws {
     let workspace = try Workspace()
-    // As a terminal does, the signal goes to both processes: once Z3 is loaded and has had five seconds of processor time.
+    // Waits until Z3 is loaded and has used five CPU-seconds. Then it signals both processes, as a terminal would.
     let outcome = try await workspace.shell(
       """
       "$distcheck" prove '\(Self.specifications)/voting.swift' &

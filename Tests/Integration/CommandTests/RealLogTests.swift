@@ -68,7 +68,7 @@ import Testing
 
   init() throws { workspace = try Workspace() }
 
-  /// A line is an action, a node and further pairs of logfmt.
+  /// Writes a log. Each line gives an action, a node and any further logfmt pairs.
   private func write(_ name: String, _ lines: [String]) throws {
     let text = lines.map { $0.split(separator: " ") }.map {
       (["event=\($0[0])", "node=\($0[1])"] + $0[2...]).joined(separator: " ")
@@ -136,7 +136,7 @@ import Testing
     #expect(try await verify("a b", skew: 2).code == 0)
   }
 
-  /// Optimised, because a `begin` that calls functions with typed throws was once miscompiled.
+  /// Uses the optimised build, to detect a miscompilation of a `begin` that calls functions with typed throws.
   @Test func whatAGuardHasRead() async throws {
     try write("a", ["Take a t=1", "Take b t=2"])
     let outcome = try await verify("a", skew: 0, isOptimized: true)
@@ -244,7 +244,7 @@ import Testing
     ("", "/dev/stdin < log"), ("cat log | ", "- <(echo event=Open node=c)"),
   ])
   func pipes(before: String, arguments: String) async throws {
-    // More than a pipe holds, and a last line that is cut off.
+    // The log is larger than a pipe's buffer, and its last line is truncated.
     let padding = "note=" + String(repeating: "x", count: 1000)
     try write("log", (0..<80).map { "\($0 % 2 == 0 || $0 == 71 ? "Take" : "Give") a \(padding)" })
     let outcome = try await verify(arguments, before: "printf 'event=\"Gi' >> log; " + before)

@@ -21,7 +21,7 @@ import Testing
     let first = try await report("--model lazy --reduce --analyze-first")
     #expect(first["distinctStates"] as? Int == tidy)
     #expect(first["deadFields"] as? [String] == ["value"] && first["deadMessages"] as? [String] == ["network"])
-    // From the cache. The trial has shown that no steps can wait.
+    // The second run uses the cached analysis, whose trial showed that no steps can be postponed.
     let second = try await report("--model lazy --reduce")
     #expect(second["distinctStates"] as? Int == tidy)
     #expect(second["reductions"] as? [String] == ["dead-fields", "dead-messages"])
@@ -48,7 +48,7 @@ import Testing
     #expect(try await report("--model 'opaque lazy' --reduce")["verdict"] as? String == "holds")
   }
 
-  /// Larger queues than the benchmark has make larger formulas.
+  /// The queues are larger than in the benchmark, which makes the formulas larger.
   @Test(.needs(.nightly, .z3)) func aRingOfSixteenStaysLinear() async throws {
     let workspace = try Workspace()
     let ring = try String(

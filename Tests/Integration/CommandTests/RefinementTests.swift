@@ -86,7 +86,7 @@ import Testing
     #expect(try await run("clock.swift --model right --json").output.contains(#""abstract":null"#))
   }
 
-  /// Random walks find the same.
+  /// Random walks find the same violation.
   @Test func inRandomWalks() async throws {
     let outcome = try await run("simulate clock.swift --model jumps")
     #expect(outcome.output.contains("violates \"hours\""), "\(outcome.output)\(outcome.errors)")

@@ -2,10 +2,10 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The table in `Documentation/Limits.md` of what is refused, and of what is inconclusive, row by row.
+/// Tests each row of the table of refused and inconclusive cases in `Documentation/Limits.md`.
 ///
 /// Each row has an example in a file of `Tests/Refusals`, which names it by its first cell and says with which options
-/// the file is run: `// row: …`, and below it `// options: …`. Such a file can have several examples. What is in
+/// the file is run: `// row: …`, and below it `// options: …`. Such a file can have several examples. The text in
 /// backticks in the second cell has to be printed, and the command has to exit with the code in the third. A line such
 /// as `// command: prove` before the options chooses a subcommand.
 @Suite(.timed) struct RefusalTests {
@@ -35,7 +35,7 @@ import Testing
     try workspace.write(file, try String(contentsOf: Example.folder.appending(path: file), encoding: .utf8))
     let rows = try Row.all()
     for example in try Example.all() where example.file == file {
-      guard let row = rows.first(where: { $0.what == example.row }) else { continue }  // told by the other test
+      guard let row = rows.first(where: { $0.what == example.row }) else { continue }  // the other test fails
       func run(_ options: String) async throws -> Outcome {
         try await workspace.shell(
           "exec \"$distcheck\" \(example.command) \(file) \(options)", environment: environment)

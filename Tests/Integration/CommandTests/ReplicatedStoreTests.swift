@@ -2,7 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `Examples/ReplicatedStore`: the specification follows the processes while they run, and `distcheck verify` their logs.
+/// Validates `Examples/ReplicatedStore` against its specification, both while it runs and afterwards with
+/// `distcheck verify`.
 @Suite(.timed, .serialized) struct ReplicatedStoreTests {
   private static let example = Checkout.root.appending(path: "Examples/ReplicatedStore").path
 

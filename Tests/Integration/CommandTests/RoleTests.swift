@@ -141,7 +141,7 @@ import Testing
     #expect(try workspace.contents(of: "questions").count(where: \.isNewline) < 10_000)
   }
 
-  /// By ranks, `b` falls from 2 to 1 when `a` overtakes it. No short search gets that far.
+  /// Renumbering lowers `b` from 2 to 1 when `a` overtakes it. No short search gets that far.
   @Test(.needs(.z3)) func proofsSeeCountersBeforeTheyAreRenumbered() async throws {
     let arguments = "prove proofs.swift --model overtaking --no-inference --timeout 1h"
     let output = try await Library.run(arguments, on: .proofs).output

@@ -93,7 +93,7 @@ import Testing
         """)
   }
 
-  /// The numbers are those without the self-check.
+  /// The self-check does not change the counts.
   @Test func numbersAreTheSame() async throws {
     let plain = try #require(Numbers(try await run("--model none --json")))
     #expect(Numbers(try await run("--model none --json --self-check --threads 2")) == plain)

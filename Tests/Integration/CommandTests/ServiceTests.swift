@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The models of `Calls/services.swift`, each of which states its verdict, and what their reports say.
+/// Checks the verdicts and reports of the models in `Calls/services.swift`.
 @Suite(.timed, .serialized) struct ServiceTests {
   let workspace = try! Workspace()
 
@@ -63,7 +63,8 @@ import Testing
     #expect(try await text("late violation", "--replay", token).contains(#"violates "right""#))
   }
 
-  /// aa9174d5 printed these tokens. The first has a crash before a reply, and the second a lasso under named fairness.
+  /// Release aa9174d5 printed these tokens. The first has a crash before a reply, and the second a
+  /// lasso under named fairness.
   @Test(arguments: [
     ("booked twice", "ag02d6800000a006000g00g01m00800900", "one seat"), ("never booked", "d1b49gr00000a002", "booked"),
   ])

@@ -63,7 +63,7 @@ import Testing
     #expect(walks.code == 0 && report["walks"] as? Int == 10 && report["steps"] as? Int == 30)
     #expect(try Set((1...3).map { try results(of: $0)[0]["seed"] as? Int }).count == 3)
 
-    // So small an array loses states, and each hash function loses others.
+    // The bit array is small enough to omit states, and each hash function omits different ones.
     try workspace.write(Fixture.long.name, Fixture.long.source)
     let swarm = try await merged("long.swift --model narrow -D limit=6 --lossy bitstate=256 --threads 1", shards: 3)
     let counts = try (1...3).map { try #require(try results(of: $0)[0]["generatedStates"] as? Int) }

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Two searches in one folder, and files in it that are not ours.
+/// Tests a folder that two searches share, or that contains the user's files.
 @Suite(.timed) struct SharedFolderTests {
   private let workspace: Workspace
 
@@ -13,7 +13,7 @@ import Testing
 
   /// Only the large search puts states on disk.
   private static let limit = Scale.size(4, nightly: 45)
-  /// (m+1)^n states.
+  /// With n nodes and limit m, there are (m+1)^n states.
   private static let states = (limit + 1) * (limit + 1) * (limit + 1) * (limit + 1)
   private static let search = "\"$distcheck\" ../long.swift --model narrow -D limit=\(limit) --threads 1 --memory 16M"
   /// Returns when the search in the background has come to its last state.

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Values that traces show beside the state, and the choice among them.
+/// Tests the derived values that traces show next to the state, and how to select them.
 @Suite(.timed) struct ShowTests {
   private static let election = Fixture(
     name: "election.swift",

@@ -61,7 +61,7 @@ import Testing
     return workspace
   }
 
-  /// For each model: what does not depend on time, and the number of sieved states.
+  /// For each model: the report without timings, and the number of states that used the guard filter.
   private func reports(_ options: String) async throws -> [String: (said: NSDictionary, sieved: Int)] {
     let outcome = try await Self.workspace.get().shell(
       "exec \"$distcheck\" counters.swift --json --optimize always --no-self-check \(options)")
@@ -130,7 +130,7 @@ import Testing
     try removeCachedFilters(ofSourceContaining: #"getenv("EDGE")"#)
 
     let check = "\"$distcheck\" grid.swift --sieve always --no-self-check"
-    // The walks of the checksum see the first difference. Only the search comes as far as the second.
+    // The random walks that compute the checksum detect the first difference. Only the search reaches the second.
     let stale = try await workspace.shell("EDGE=2 \(check) > /dev/null; EDGE=251 \(check)")
     #expect(stale.code == 0 && stale.output.contains("63,001 distinct, 125,501 generated"), "\(stale)")
     let outcome = try await workspace.shell("EDGE=40 \(check) > /dev/null; EDGE=251 \(check)")

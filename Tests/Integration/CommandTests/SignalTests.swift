@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// SIGINT, SIGTERM and SIGHUP, at any time: exit code 20 and a line, and nothing is left running.
+/// At any stage, SIGINT, SIGTERM and SIGHUP give exit code 20 and a one-line message, and leave no process running.
 @Suite(.timed) struct SignalTests {
   let workspace = try! Workspace(in: Library.workspace)
 
@@ -39,7 +39,8 @@ import Testing
     #expect(!(outcome.output + outcome.errors).contains("bug in distcheck"))
   }
 
-  /// The compiler is ended with all that it has started. Like swiftc, this one has a job in another process group.
+  /// The compiler and all its children are terminated. Like swiftc, this fake compiler has a job in
+  /// another process group.
   @Test(.needs(.tool("setsid")), arguments: numbers) func whileCompiling(number: Int32) async throws {
     try workspace.write("counter.swift", Fixture.counter.source)
     try workspace.write(
@@ -135,7 +136,8 @@ import Testing
     #expect(outcome.output.contains("  narrow: holds\n"))
   }
 
-  /// Two signals at once, as `timeout` sends them, are one. The command is stopped so that both arrive in the same moment.
+  /// Two simultaneous signals, as `timeout` sends them, count as one. The test suspends the command
+  /// so that they arrive together.
   @Test func twoAtOnce() async throws {
     try await Library.compiled.wait(for: .large)
     let outcome = try await workspace.shell(
@@ -179,7 +181,7 @@ import Testing
     #expect(outcome.errors == "\(complaint)70\n")
   }
 
-  /// A verdict is not lost because nobody reads the errors.
+  /// The verdict is reported even if nobody reads standard error.
   @Test func errorsGoNowhere() async throws {
     try await Library.compiled.wait(for: .counter)
     let outcome = try await Library.workspace.shell("\"$distcheck\" counter.swift missing.swift --verbose <&- 2>&-")

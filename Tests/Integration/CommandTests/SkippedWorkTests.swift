@@ -4,7 +4,7 @@ import Testing
 
 /// What the command says about work that it has skipped, and about lines in other files than the specification.
 @Suite(.timed, .serialized) struct SkippedWorkTests {
-  /// The "fix" has its test the wrong way round, so no worker ever reaches the assertion.
+  /// The "fix" has an inverted condition, so no worker ever reaches the assertion.
   private static let lock = """
     // distcheck: with parts/repair.swift
     import DistCheck

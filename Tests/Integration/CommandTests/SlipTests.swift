@@ -143,7 +143,7 @@ import Testing
     #expect(text.contains("31 |   \(function)\n   | \(String(repeating: " ", count: 85))`- error"), "\(text)")
   }
 
-  /// The expression exceeds the limit that the type checker has at first.
+  /// The expression exceeds the type checker's limit in the first compilation attempt.
   @Test func aFileThatIsHardToCheckCompiles() async throws {
     let function = "func hard() -> Double { [1, 2].reduce(0) { $0 + $1 * 2 + 1 } }"
     #expect(try await errors(of: Self.shop(member: function), at: []).isEmpty)

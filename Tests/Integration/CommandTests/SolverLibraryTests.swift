@@ -3,7 +3,7 @@ import Testing
 
 /// Which copy of Z3 is loaded, as `distcheck doctor` tells it.
 @Suite(.timed, .needs(.tool("clang", isMandatoryInCI: true))) struct SolverLibraryTests {
-  /// The copies know nothing but their version.
+  /// The fake libraries implement only the version query.
   @Test func theChosenCopyComesFirst() async throws {
     let workspace = try Workspace()
     try workspace.write(

@@ -4,7 +4,7 @@ import Testing
 
 /// Tests the exploration orders of `--strategy`, and their reports.
 @Suite(.timed, .serialized) struct StrategyTests {
-  /// A long way and a short one to the same place.
+  /// A long path and a short path lead to the same state.
   private static let ways = Fixture(
     name: "ways.swift",
     source: """
@@ -75,7 +75,7 @@ import Testing
     #expect(
       outcome.output.contains(
         "  ways: inconclusive: --max-depth limited paths to 3 states; nothing wrong in what was explored\n"))
-    // 0, 1 and 2; 20 and 7.
+    // The five states are 0, 1 and 2 on one path, and 20 and 7 on the other.
     #expect(outcome.output.contains("    5 distinct, "))
     #expect(outcome.output.contains(", 2 not explored\n"))
   }

@@ -4,7 +4,7 @@ import Testing
 
 /// A summary names only true causes, sizes that were checked, and all that a verdict assumes or leaves out.
 @Suite(.timed, .serialized) struct SummaryClaimTests {
-  /// Nothing reads `logs`, so it is the cause of nothing.
+  /// Nothing reads `logs`, so the summary must not name it as a cause.
   private static let source = """
     import DistCheck
 

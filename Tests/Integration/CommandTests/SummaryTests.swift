@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What a check of whole files prints: each thing once, and every limit of a verdict.
+/// The summary of a file states each result once, together with all limits of its verdict.
 @Suite(.timed, .serialized) struct SummaryTests {
   /// A model has (top + 1)^nodes states.
   private static let counters = """
@@ -102,7 +102,7 @@ import Testing
     #expect(try workspace.contents(of: "stuck.md").contains("small | ⚠️"))
   }
 
-  /// Each line would otherwise claim more than was checked. The shards have to tell as much.
+  /// No summary line may claim more than was checked, in a single run or after merging shards.
   @Test func namesakesQuantitiesAndModelsThatCheckLess() async throws {
     let workspace = try Workspace()
     try workspace.write(

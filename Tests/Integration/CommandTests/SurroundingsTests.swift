@@ -49,7 +49,7 @@ import Testing
     #expect(entries.contains { workspace.names(in: "home/.cache/distcheck/\($0)").contains("program") })
   }
 
-  /// With room for next to nothing, and for all but the linked program.
+  /// The first disk has almost no space. The second has space for everything except the linked program.
   @Test(.needs(.mounting), arguments: ["300k", "3m"]) func fullDisk(size: String) async throws {
     try workspace.write("small/.keep", "")
     let outcome = try await workspace.shell(

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Colour and progress are for terminals.
+/// Colour and progress appear only on a terminal.
 @Suite(.timed) struct TerminalTests {
   /// Runs with standard output and standard error on a terminal, except where the line redirects them.
   private func onTerminal(_ line: String, environment: [String: String?] = [:]) async throws -> Outcome {
@@ -57,7 +57,7 @@ import Testing
     withExtendedLifetime(workspace) {}
   }
 
-  /// What a pipe reads is plain even when progress goes to a terminal.
+  /// Piped output is plain text, even when progress goes to a terminal.
   @Test(.needs(.terminal)) func progress() async throws {
     try await Library.compiled.wait(for: .large)
     let workspace = try Workspace(in: Library.workspace)

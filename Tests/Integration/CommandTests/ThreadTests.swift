@@ -51,7 +51,7 @@ import Testing
     #expect(numbers[2] == numbers[0])
   }
 
-  /// Tokens stay: they say which of several counterexamples it is.
+  /// The output without times and memory use. Replay tokens are kept, because they identify the counterexample.
   private func withoutCosts(_ outcome: Outcome) -> String {
     outcome.output.replacing(/\d+\.\d+ s, +\d+\.\d+ MB/, with: "TIME, MEMORY")
       .replacing(/, \d+\.\d+ s\)/, with: ", TIME)")

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Counterexamples as a person reads them.
+/// Tests the text form of counterexamples.
 @Suite(.timed) struct TraceTests {
   @Test func changes() async throws {
     let outcome = try await Library.run(.values)

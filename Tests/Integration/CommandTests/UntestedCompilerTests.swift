@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Wrappers around the real tools stand for toolchains that distcheck has never seen.
+/// Wrappers around the real tools simulate toolchains that distcheck has never seen.
 @Suite(.timed) struct UntestedCompilerTests {
   private let workspace = try! Workspace()
 
@@ -46,7 +46,7 @@ import Testing
       """, environment: Workspace.optimized + ["build": Executable.folder.path])
   }
 
-  /// Its IR has another word for `load`.
+  /// The simulated toolchain uses an unknown name for the `load` instruction.
   @Test func anUnknownInstructionEndsTheTrace() async throws {
     try await install(
       clang: """

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck verify`: logs of two-phase commit that hold and that do not, in every form that they come in.
+/// Tests `distcheck verify` on valid and invalid two-phase commit logs, from every kind of input.
 @Suite(.timed, .serialized) struct VerifyTests {
   private static let root = Checkout.root
   private static let specification = root.appending(path: "Specs/two-phase-commit.swift").path
@@ -85,14 +85,14 @@ import Testing
     let output = outcome.output.replacing(/\d+\.\d\d s/, with: "TIME").replacing(Self.specification, with: "SPEC")
     #expect(output.hasPrefix(expected), "\(output)")
     #expect(output.split(separator: "\n", omittingEmptySubsequences: false).count <= 40)
-    // The behaviour up to there is one of the specification.
+    // The behaviour up to the rejected line must replay on the specification.
     let command = try #require(outcome.output.firstMatch(of: /distcheck (.*--replay [0-9a-z]+)/)).output.1
     let replay = try await workspace.shell("\"$distcheck\" \(command)")
     #expect(replay.code == 0, "\(replay.errors)")
     #expect(replay.output.contains("TMRcvPrepared(rm0)"))
   }
 
-  /// Each field that the mapping reads matters, at its line.
+  /// Changing any field that the mapping reads gets the log rejected at that line.
   @Test func everyFieldMatters() async throws {
     let others = [
       ("\"prepared\"", "\"committed\""), ("\"committed\"", "\"aborted\""), ("\"rm-0\"", "\"rm-1\""),
@@ -108,7 +108,7 @@ import Testing
           // Some lines name the RM twice, so changing one name makes them inconsistent. An abort is skipped, because it
           // leaves the TM in the same "done" state.
           if new == "\"TMAbort\"" { continue }
-          // A message that is received again is a step of the specification: only a later line can tell.
+          // The specification allows a message to be received twice, so only a later line reveals this change.
           if number == 3 && new == "\"rm-0\"" { continue }
           try write("mutant.ndjson", lines)
           let outcome = try await verify("mutant.ndjson --json")
@@ -203,7 +203,7 @@ import Testing
     #expect(try workspace.contents(of: "good.ndjson").hasPrefix("{\"rmState\""))
   }
 
-  // MARK: What cannot be read
+  // MARK: Unreadable input
 
   @Test(
     arguments: [
@@ -299,8 +299,8 @@ import Testing
     }
   }
 
-  /// A thousand lines of etcd, and the same with one field changed: rejected at that line. `Tests/Oracles/etcd-mutations.py`
-  /// changes every field that the mapping reads.
+  /// A thousand lines of an etcd log are accepted. With one field changed, the log is rejected at that line.
+  /// `Tests/Oracles/etcd-mutations.py` changes every field that the mapping reads.
   @Test(.needs(.shared("traces/etcd-raft/first-1000.ndjson"), .nightly)) func sharedRaft() async throws {
     let log = Self.root.appending(path: "../shared/traces/etcd-raft/first-1000.ndjson").path
     let specification = Self.root.appending(path: "Specs/etcd-raft.swift").path

@@ -43,7 +43,7 @@ extension Workspace {
     let turnstile = mostlyWaits ? Turnstile.sleepers : Turnstile.workers
     await turnstile.enter()
     defer { Task { await turnstile.leave() } }
-    // Under GitHub Actions the command has more to say. With so many columns, no sentence is wrapped.
+    // Disables the extra output for GitHub Actions, and sets a width at which no sentence is wrapped.
     let usual: [String: String?] = [
       "DISTCHECK_CACHE": Library.cache.path, "DISTCHECK_OPTIMIZE": "never", "NO_COLOR": nil, "TERM": "xterm",
       "GITHUB_ACTIONS": nil, "COLUMNS": "400",

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `Specs/README.md` leads to every specification, and its commands do what it says of them.
+/// `Specs/README.md` links to every specification, and its commands behave as described.
 @Suite(.timed) struct SpecificationIndexTests {
   private let folder = Package.root.appending(path: "Specs")
 
@@ -52,7 +52,7 @@ import Testing
     }
   }
 
-  /// The models that a file declares. A name with a value in it stands for several.
+  /// The models that a file declares. An interpolated name matches several models.
   static func models(in source: String) throws -> [(name: Regex<Substring>, fails: Bool)] {
     let starts = source.matches(of: #/\b(?:Model|Scenario|progress)\(\s*"((?:\\\([^)]*\)|[^"\\])*)"/#)
     return try starts.indices.map { index in

@@ -94,7 +94,8 @@ import Testing
     }
   }
 
-  /// Format 4, from three ranks of a commit before 4f62dfaa, and from one rank of that release.
+  /// These checkpoints have format 4. One was written by three ranks before release 4f62dfaa, and the
+  /// other by one rank of that release.
   @Test(arguments: ["Distributed", "Released/4f62dfaa/Checkpoints/distributed"])
   func resumesADistributedSearchOnOneMachine(folder: String) async throws {
     let workspace = try Workspace()

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Nothing that a release has offered goes away. `Released/lists.py`, which has recorded the lists, compares them.
+/// No released interface may be removed. `Released/lists.py` records and compares the interfaces.
 @Suite(.timed, .serialized, .needs(.python)) struct InterfaceTests {
   private func compare(_ kind: String, of releases: [Release], build: URL = Release.build) async throws -> Outcome {
     try await releases[0].shell(
@@ -46,7 +46,7 @@ import Testing
     #expect(outcome.errors.contains("swift-symbolgraph-extract"))
   }
 
-  /// The comparison notices what breaks a program, and only that.
+  /// The comparison reports breaking changes, and no other changes.
   @Test func rulesOfTheComparison() async throws {
     let outcome = try await Release.first.shell("python3 -B ../../test_symbols.py", Workspace())
     #expect(outcome.code == 0, "\(outcome.errors)")

@@ -1,6 +1,6 @@
 import Foundation
 
-/// What a command has printed as JSON, one object a line, by key paths such as `.properties[].trace.token`.
+/// A command's JSON Lines output, indexed by key paths such as `.properties[].trace.token`.
 ///
 /// Foundation reads it, as a user's program would.
 struct PrintedJSON {

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A commit that counts as released, and the folder of `Released` that keeps what it offered and wrote.
+/// A released commit, and the folder in `Released` that records its interfaces and output.
 struct Release: Sendable, CustomTestStringConvertible {
   let commit: String
   let checkpointFormat: UInt64

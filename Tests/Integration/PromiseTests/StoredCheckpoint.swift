@@ -1,8 +1,9 @@
 import Foundation
 
-/// A checkpoint of format 1, 3 or 4, read as far as it names paths.
+/// A checkpoint of format 1, 3 or 4, parsed only as far as its stored paths.
 ///
-/// All begin with a magic word, the format, the notes, the words of the identity and the spill folder. All end in a seal.
+/// All begin with a magic word, the format, the notes, the words of the identity and the spill
+/// folder. All end in a checksum.
 struct StoredCheckpoint {
   private let words: [UInt64]
 
@@ -14,7 +15,7 @@ struct StoredCheckpoint {
 
   var format: UInt64 { words[1] }
 
-  /// The file with other paths in its notes and as its spill folder, and with the seal that fits them.
+  /// The file with the paths in its notes and its spill folder replaced, and its checksum updated.
   func data(replacing paths: [String: String]) -> Data {
     var rest = words.dropLast(format == 1 ? 1 : 2)
     var body: [UInt64] = []
@@ -38,7 +39,7 @@ struct StoredCheckpoint {
     return (body + seal(of: body)).withUnsafeBytes { Data($0) }
   }
 
-  /// The number of bytes, and the bytes padded with zeros.
+  /// Encodes a string as its byte count, followed by its zero-padded bytes.
   private static func words(of text: String) -> [UInt64] {
     let bytes = Array(text.utf8)
     var words = [UInt64(bytes.count)]

@@ -11,8 +11,8 @@ struct Command {
   /// The time after which a process is killed. Some specifications take minutes to compile while other tests run.
   static let mostSeconds = 600
 
-  /// Whether the cache that all tests share is left alone. Programs for new seeds would only fill it up, and the cached
-  /// analyses of a run with one seeded bug would hide the next bug.
+  /// Whether to avoid the shared cache. Programs for new seeds would only fill it up, and the cached analyses of a run
+  /// with one seeded bug would hide the next bug.
   private static let needsOwnCache: Bool = {
     let names = ["DISTCHECK_RANDOM_SEED", "DISTCHECK_RANDOM_COUNT", "DISTCHECK_RANDOM_SECONDS"]
     let others = ["DISTCHECK_RANDOM_SHRINK", "DISTCHECK_FAULT"]

@@ -2,7 +2,8 @@ import Foundation
 
 /// The formulas that proofs are made of, compared with the compiled code: `Tests/agreement --random`.
 extension Comparison {
-  /// Where they differ, in states that were reached and in random ones. Parts that cannot be translated are left out.
+  /// The differences between the formulas and the compiled code, in reachable and random states. Parts that cannot be
+  /// translated are left out.
   ///
   /// - Parameter mayRefuse: Whether a model may go without a comparison.
   func formulaDifferences(_ batch: [(seed: Int, expected: Expected)], mayRefuse: Bool = true) async throws

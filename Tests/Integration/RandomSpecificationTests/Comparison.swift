@@ -29,7 +29,7 @@ struct Comparison {
       ["--table-rows", "1", "--threads", "1"], ["--table-rows", "2", "--threads", "3", "--direct-every", "2"],
     ]
 
-  /// Whether a search is breadth-first: the others stop at the first thing that is wrong, and check nothing temporal.
+  /// Whether a search is breadth-first. Other strategies stop at the first error, and skip temporal properties.
   private static func isBreadthFirst(_ run: [String]) -> Bool { !run.contains("--strategy") }
 
   /// Compares some specifications, which are compiled together.
@@ -117,7 +117,7 @@ struct Comparison {
     return [("states of another strategy", "\(right.distinct) is right, \(report.distinct) is given")]
   }
 
-  /// Compares what a breadth-first search says.
+  /// Compares the report of a breadth-first search.
   static func compare(_ report: Report, _ right: Exploration) -> [(kind: String, details: String)] {
     if right.mayFailToo { return [] }
     if right.verdict == .fails {

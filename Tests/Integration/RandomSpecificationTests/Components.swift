@@ -1,5 +1,5 @@
 /// The strongly connected components of a part of a graph. (Tarjan, "Depth-first search and linear graph algorithms",
-/// 1972, with a stack of its own.)
+/// 1972, with an explicit stack.)
 struct Components {
   /// The components that contain a cycle.
   private(set) var cyclic: [[Int]] = []

@@ -14,7 +14,7 @@ struct Exploration {
   /// For each action: in how many states it is enabled, and how many instances were taken.
   var enabled: [Int] = []
   var taken: [Int] = []
-  /// By property, and last the absence of deadlocks: the verdict, and the states of a shortest counterexample.
+  /// The verdict and the shortest counterexample length for each property. The last entry is for deadlocks.
   var outcomes: [(name: String, verdict: Verdict, length: Int?)] = []
 }
 
@@ -22,8 +22,8 @@ extension Interpreter {
   /// Explores level by level, and stops after the first level with a violation or an error.
   ///
   /// - Parameters:
-  ///   - orbits: For a symmetric model, what makes a state the least of its orbit.
-  ///   - limit: More states than that are not explored.
+  ///   - orbits: For a symmetric model, maps each state to its representative.
+  ///   - limit: The largest number of states to explore.
   /// - Returns: nil if there are more states.
   func explore(_ model: RandomModel, orbits: Orbits?, limit: Int) -> Exploration? {
     let count = specification.actions.count

@@ -35,7 +35,7 @@ struct FieldRemoval {
         return place
       })
     var copy = rewriter.rewrite(specification)
-    // Expressions that make such a struct lose a part, too.
+    // Also removes the field from expressions that construct the struct.
     copy = Rewriter(expression: { removal.construct($0) }).rewrite(copy)
     copy.declarations.structures[structure].fields.remove(at: field)
     if let link = copy.declarations.structures[structure].link {

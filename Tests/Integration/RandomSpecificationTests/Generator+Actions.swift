@@ -52,7 +52,7 @@ extension Generator {
     return RandomAction.FairPart(parameters: parameters, condition: condition(scope.readOnly, depth: 2))
   }
 
-  /// Puts the fairness of two actions together, or of an action for each value of its first parameter.
+  /// Creates fairness groups: for two actions together, or for each value of an action's first parameter.
   mutating func makeGroups() {
     if style.isSymmetric { return }
     for index in specification.actions.indices where specification.actions[index].fairness.isEach {
@@ -119,7 +119,7 @@ extension Generator {
     return .finite(parameters)
   }
 
-  /// What a parameter over a value in the state ranges over.
+  /// The element type of a parameter that ranges over a value of this type.
   private func element(of type: Type) -> Type? {
     switch type {
     case .subset(let element), .log(_, let element), .queue(_, let element), .bag(_, let element),

@@ -42,7 +42,7 @@ extension Generator {
     return literal(type).map { .key(type, .literal(type, $0)) }
   }
 
-  /// Whether a place is the state or a value itself, not a part of it: too large to be changed all the time.
+  /// Whether a place is a whole state or `self`. These are too large to be assigned often.
   func isWhole(_ place: Place) -> Bool { place.path.isEmpty && place.root.number < Variable.firstFree }
 
   // MARK: Values

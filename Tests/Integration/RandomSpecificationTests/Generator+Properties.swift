@@ -4,7 +4,7 @@ extension Generator {
     scope.variables = [(.state, .structure(0), false)] + constants
     for number in 0..<random.int(1...3) {
       let question = condition(scope, depth: 3)
-      // Rarely true, or rarely false: most specifications should be explored to their end.
+      // A `Sometimes` property does not stop the search, so most specifications are explored completely.
       specification.properties.append(RandomProperty(name: "p\(number)", kind: .sometimes(question)))
     }
     if random.chance(0.3) {

@@ -55,7 +55,7 @@ extension Generator {
     return [.assign(place, value)]
   }
 
-  /// Changes a place in the way that its type offers.
+  /// Mutates a random place with one of its type's operations.
   private mutating func change(_ scope: Scope) -> [Statement]? {
     guard let (place, type) = target(scope) else { return nil }
     return change(place, type, scope)
@@ -163,7 +163,7 @@ extension Generator {
     return condition(only)
   }
 
-  /// A part of a value; nil when it has none that stands by itself.
+  /// A random component of a value, or nil if no component can be accessed directly.
   private mutating func inner(of type: Type, _ place: Place, orItself: Bool = false) -> (place: Place, type: Type)? {
     switch type {
     case .structure(let number):
@@ -206,7 +206,8 @@ extension Generator {
     twins(scope).map { [.swap($0.first, $0.second)] }
   }
 
-  /// A part of a value is written, and the whole is copied to its twin, perhaps by way of a copy of everything.
+  /// Writes part of a value, and then copies the value to another place of the same type, sometimes
+  /// through a temporary copy.
   private mutating func copy(_ scope: inout Scope) -> [Statement]? {
     guard let (first, second, type) = twins(scope) else { return nil }
     let part = change(in: first, type, scope) ?? []
@@ -261,7 +262,7 @@ extension Generator {
       guard function.result == nil, function.receiver != nil || scope.hasFunctions else { continue }
       let type = function.receiver.map { Type.structure($0) } ?? function.parameters[0].type
       let others = function.receiver == nil ? Array(function.parameters.dropFirst()) : function.parameters
-      // The state as a whole would be passed with its step counter, which is not to be changed twice.
+      // Avoids passing the whole state, whose step counter must not change twice.
       guard let (place, _) = candidates.filter({ $0.type == type }).randomElement(using: &random) else { continue }
       var arguments: [RandomExpression] = []
       for parameter in others {

@@ -149,7 +149,7 @@ extension Generator {
 
   // MARK: Literals
 
-  /// One of the few values of a type that are written out; nil if each would tell interchangeable identities apart.
+  /// One of a type's few literals, or nil if every literal would break symmetry.
   mutating func literal(_ type: Type) -> Plain? {
     let known = pool[type] ?? []
     if known.count >= (style.isCyclic ? 2 : 3) || !known.isEmpty && random.chance(0.3) { return random.pick(known) }

@@ -11,7 +11,7 @@ struct Generator {
   /// The values of each type that are written as literals.
   var pool: [Type: [Plain]] = [:]
 
-  /// What is special about a specification.
+  /// The options that shape a generated specification.
   struct Style {
     /// Whether there is an interchangeable kind of identities, all of whom are treated alike.
     var isSymmetric = false
@@ -46,9 +46,9 @@ struct Generator {
   /// The specification for a seed.
   ///
   /// - Parameters:
-  ///   - attempt: Another one for each attempt.
+  ///   - attempt: Each attempt gives a different specification.
   ///   - steps: How many steps a behaviour has, if states never repeat.
-  ///   - isCyclic: Whether they do; nil if that is left to chance.
+  ///   - isCyclic: Whether states can repeat, or nil to choose at random.
   static func specification(seed: Int, attempt: Int, steps: Int, isCyclic: Bool?) -> RandomSpecification {
     var generator = Generator(seed: seed &* 16 &+ attempt, "Random\(seed)")
     generator.style.steps = steps

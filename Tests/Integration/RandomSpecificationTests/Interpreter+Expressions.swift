@@ -59,7 +59,7 @@ extension Interpreter {
     }
   }
 
-  /// An operation, on values of its operands.
+  /// Applies an operation to its evaluated operands.
   private func apply(_ operation: Operation, _ type: Type, _ values: [Plain]) throws(Failure) -> Plain {
     let first = values.first ?? .list([])
     switch operation {
@@ -169,8 +169,7 @@ extension Interpreter {
     }
   }
 
-  /// A network with one more message: a set of messages, a bag, or a queue for each link, which lie side by side by
-  /// their numbers.
+  /// Adds a message to a network. The network is a set, a bag, or a list of queues sorted by link number.
   private func sent(_ message: Plain, _ network: Plain, _ type: Type) throws(Failure) -> Plain {
     guard case .network(let capacity, let messageType) = type else { preconditionFailure("\(type) is no network") }
     let transport = PlainTransport(raw: network.tag)
@@ -188,7 +187,7 @@ extension Interpreter {
   }
 }
 
-/// How a network treats its messages: its tag among plain values.
+/// A network's transport, which is stored as the tag of its `Plain` value.
 struct PlainTransport {
   var raw: Int
   var isGrowing: Bool { raw / 4 == 0 }

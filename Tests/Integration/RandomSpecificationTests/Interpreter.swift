@@ -18,7 +18,7 @@ struct Interpreter {
     case returned(Plain?)
   }
 
-  /// - Parameter model: What gives the constants their values; nil for the defaults.
+  /// - Parameter model: The model that sets the constants, or nil for their defaults.
   init(_ specification: RandomSpecification, _ model: RandomModel? = nil) {
     self.specification = specification
     declarations = specification.declarations
@@ -39,7 +39,7 @@ struct Interpreter {
 
   // MARK: Places
 
-  /// Where a place is, as numbers of parts; nil if an optional on the way is nil.
+  /// The path to a place as component indices, or nil if an optional on the path is nil.
   private func resolve(_ place: Place, _ environment: Environment) throws(Failure) -> [Int]? {
     var path: [Int] = []
     var value = environment[place.root.number]

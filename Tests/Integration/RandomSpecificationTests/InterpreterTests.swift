@@ -40,7 +40,8 @@ struct InterpreterTests {
           Interpreter(specification), fairness: { _ in RandomFairness(strength: strength) }, limit: 10))
       return try #require(graph.violates(formula) as Bool?)
     }
-    // It may stop; under weak fairness it may go round between 0 and 2 forever; strong fairness of "up" does not help.
+    // Without fairness, the counter may stop. With weak fairness, it may cycle between 0 and 2 forever. Strong fairness
+    // of "up" does not help.
     let ends = RandomFormula.eventually(.now(equals(3)))
     #expect(try violates(ends, nil))
     #expect(try violates(ends, .weak))

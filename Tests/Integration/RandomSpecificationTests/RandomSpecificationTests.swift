@@ -2,18 +2,18 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Random specifications, each explored by the executable in several ways and by an interpreter that shares nothing
-/// with it.
+/// Random specifications, each explored by the executable in several ways and by an interpreter that
+/// shares nothing with it.
 ///
 /// Environment variables select what runs:
 /// - `DISTCHECK_RANDOM_SECONDS`: new specifications are started for that long. Without it, the test takes the seeds
-///   that notice the faults of `Tests/Scripts/Mutation/seed-faults`, and more at a higher `Scale`;
+///   that detect the seeded bugs of `Tests/Scripts/Mutation/seed-faults`, and more at a higher `Scale`;
 /// - `DISTCHECK_RANDOM_COUNT`: that many new specifications;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
-/// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else
-///   is run then. `Tests/Scripts/Comparisons/shrink` sets it;
-/// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets
-///   it.
+/// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is shrunk to a minimal example of its difference; nothing
+///   else is run then. `Tests/Scripts/Comparisons/shrink` sets it;
+/// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is.
+///   `Tests/agreement` sets it.
 @Suite(.timed, .serialized) struct RandomSpecificationTests {
   private static func variable(_ name: String) -> Int? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
@@ -23,10 +23,11 @@ import Testing
 
   private static let comparesFormulas = variable("FORMULAS") != nil
 
-  /// How many specifications are compiled together: more in a file cost less each.
+  /// How many specifications are compiled together. Larger batches cost less per specification.
   private static let batchSize = 8
 
-  /// Each notices a fault of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in that folder says which.
+  /// Each seed detects a seeded bug of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in
+  /// that folder says which.
   private static let tellingSeeds = [3, 4, 14, 34, 55, 66, 77, 152] + formulaSeeds
 
   /// These are a batch of their own, so that both tests use the same builds.

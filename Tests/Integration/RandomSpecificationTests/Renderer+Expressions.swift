@@ -38,7 +38,7 @@ extension Renderer {
     }
   }
 
-  /// `.k1(let v3, _)`.
+  /// Renders a case pattern, such as `.k1(let v3, _)`.
   func pattern(_ type: Type, _ number: Int, _ variables: [Variable]) -> String {
     if case .optional = type { return number == 0 ? ".none" : ".some(let \(variables[0].name))" }
     return ".k\(number)" + (variables.isEmpty ? "" : "(\(variables.map { "let \($0.name)" }.joined(separator: ", ")))")

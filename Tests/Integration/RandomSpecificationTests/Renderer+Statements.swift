@@ -47,7 +47,7 @@ extension Renderer {
   }
 
   private func mutate(_ mutation: Mutation, _ target: String, _ operands: [RandomExpression]) -> String {
-    // A packet is sent by its parts.
+    // A packet's fields are passed to `send` as separate arguments.
     if mutation == .send, case .construct(.packet, let parts) = operands[0] {
       let values = parts.map(expression)
       return "\(target).send(\(values[0]), from: \(values[1]), to: \(values[2]))"

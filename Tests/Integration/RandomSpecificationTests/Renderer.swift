@@ -104,7 +104,7 @@ struct Renderer {
     Set(lines.flatMap { $0.split { !$0.isLetter && !$0.isNumber } })
   }
 
-  /// Lines with two spaces for each brace that is open.
+  /// Indents each line by two spaces for each open brace.
   private static func indented(_ lines: [String]) -> String {
     var depth = 0
     var text = ""
@@ -151,7 +151,7 @@ struct Renderer {
     return lines + ["}"]
   }
 
-  /// What makes a struct finite.
+  /// Renders the members that make a struct conform to `Finite`.
   private func finite(_ structure: Structure, _ number: Int) -> [String] {
     let fields = structure.fields.enumerated().map {
       (name: "f\($0)", type: type($1), count: declarations.count(of: $1)!)

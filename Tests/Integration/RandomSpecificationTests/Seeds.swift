@@ -4,7 +4,7 @@ actor Seeds {
   private let time: Duration?
   /// Set on first use, because other tests can keep all threads busy for minutes before that.
   private var deadline: ContinuousClock.Instant?
-  /// How many were handed out.
+  /// The number of seeds handed out so far.
   private(set) var count = 0
 
   init(_ seeds: some Sequence<Int> & Sendable, time: Duration?) {

@@ -1,9 +1,9 @@
-/// Makes a specification smaller as long as it differs in the same way.
+/// Shrinks a specification while it still shows the same kind of difference from the interpreter.
 struct Shrinker {
   let comparison: Comparison
   /// Nothing more is tried after that time.
   let deadline: ContinuousClock.Instant
-  /// How many are compiled together.
+  /// How many candidates are compiled together.
   static let batchSize = 6
 
   /// The smallest specification that was found, with how it differs.

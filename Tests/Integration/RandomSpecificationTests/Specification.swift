@@ -27,7 +27,7 @@ struct Constant {
 
 struct RandomModel {
   var name: String
-  /// For each constant; nil for the default.
+  /// The value of each constant, or nil for its default.
   var constants: [Plain?] = []
   var isSymmetric = false
   var mayStopAnywhere = false
@@ -122,7 +122,7 @@ enum Operation: Hashable {
   case multiplicityIsAtLeast(Int)
   case isMajority, isQuorum(Int)
   case last, front, back
-  /// The element at a place from 0, as an optional.
+  /// The element at a zero-based index, as an optional.
   case at(Int)
   case union, intersection, subtracting, complement, isSubset, isSuperset, isDisjoint
   case isPrefix, agrees(Int)
@@ -146,13 +146,13 @@ indirect enum Statement: Hashable {
   /// `guard let … else { return … }`.
   case guardLet(Variable, RandomExpression, otherwise: RandomExpression?)
   case match(Type, RandomExpression, [Branch], otherwise: [Statement]?)
-  /// Over the elements of a set, log, queue or bag, in their order.
+  /// A loop over the elements of a set, log, queue or bag, in order.
   case forEach(Variable, Type, RandomExpression, [Statement])
   case forAll(Variable, Type, [Statement])
   /// A `while` loop with an iteration limit. The variable counts the iterations.
   case loop(Variable, Int, RandomExpression, [Statement])
   case mutate(Mutation, Place, Type, [RandomExpression])
-  /// A `mutating` method of the struct at a place, or a function with an `inout` parameter: the first one.
+  /// Calls a `mutating` method on a place, or passes the place as a function's first, `inout` argument.
   case callOn(Int, Place, [RandomExpression])
   case exit(RandomExpression?)
 
@@ -198,7 +198,7 @@ struct RandomAction {
   enum Choice {
     case finite([(variable: Variable, type: Type)])
     case each(Place, Type, Variable)
-    /// For each value of a finite type the elements of a place that depends on it.
+    /// Two parameters: a value of a finite type, and an element of a collection that depends on that value.
     case owned(Variable, Type, Place, Type, Variable)
     case receiving(Place, Type, Variable)
     case losing(Place, Type)
@@ -235,7 +235,7 @@ struct RandomFairness: Equatable {
   enum Strength { case weak, strong }
   var strength: Strength?
   var isEach = false
-  /// Whether it is for each value of the first parameter only.
+  /// Whether there is one fairness condition for each value of the first parameter, ignoring the others.
   var isOfFirst = false
   var group: Int?
 }

@@ -1,4 +1,4 @@
-/// A formula and its parts, numbered, with the temporal ones put as `next`, `until` and `release`.
+/// A formula and its numbered subformulas, with all temporal operators expressed as `next`, `until` and `release`.
 struct Tableau {
   indirect enum Node: Hashable {
     case atom(Int)
@@ -20,9 +20,10 @@ struct Tableau {
   struct Truth {
     /// Whether the whole formula is true.
     var isTrue = false
-    /// What the guess of the step before must have been: the truth of each temporal part, or of what is next.
+    /// The guess that the previous step must have made: the truth of each temporal subformula, or of
+    /// the operand of a `next`.
     var needed = 0
-    /// Which promises are kept here: an `until` is false, or what it waits for is true.
+    /// The `until` subformulas that are fulfilled at this step, because they are false or their goal is true.
     var fulfilled: UInt64 = 0
   }
 

@@ -1,9 +1,9 @@
 /// Decides temporal properties by the product of a graph with all guesses of what is true at each step.
 ///
 /// A node of the product is a step of a behaviour together with a guess, for each temporal operator of the formula,
-/// whether it is true (of `next` and of the rest of the behaviour) at the step after. Two nodes follow each other if the
-/// second one makes true what the first one guessed. (Lichtenstein, Pnueli, "Checking that finite state concurrent
-/// programs satisfy their linear specification", 1985, without any of its economies.)
+/// whether it is true at the next step (for `next`, whether its operand is). Two nodes follow each other if the second
+/// one makes true what the first one guessed. (Lichtenstein, Pnueli, "Checking that finite state concurrent programs
+/// satisfy their linear specification", 1985, without any of its optimisations.)
 struct TemporalGraph {
   struct Edge {
     var source: Int
@@ -26,7 +26,7 @@ struct TemporalGraph {
   var states: [Plain] = []
   var initial: [Int] = []
   var edges: [Edge] = []
-  /// Indexed by state.
+  /// The outgoing edges of each state.
   var outgoing: [[Int]] = []
   var enabled: [Set<Condition>] = []
   var conditions: Set<Condition> = []
@@ -96,13 +96,13 @@ struct TemporalGraph {
     let tableau = Tableau(formula)
     let guesses = 1 << tableau.temporal.count
     guard guesses * edges.count <= 400_000 else { return nil }
-    // What is true at each node: by edge and guess.
+    // The truth values at each product node, indexed by edge and guess.
     var truth = [Tableau.Truth](repeating: Tableau.Truth(), count: edges.count * guesses)
     for (index, edge) in edges.enumerated() {
       let atoms = tableau.atoms.map { isTrue($0, edge) }
       for guess in 0..<guesses { truth[index * guesses + guess] = tableau.truth(atoms: atoms, guess: guess) }
     }
-    // Nodes by the edge and by what they make true.
+    // Groups the nodes by edge, and then by the guess that they confirm.
     var byTruth: [Int: [Int: [Int]]] = [:]
     for node in truth.indices { byTruth[node / guesses, default: [:]][truth[node].needed, default: []].append(node) }
     func successors(_ node: Int) -> [Int] {

@@ -1,4 +1,4 @@
-/// A type of a random specification. Named types are known by their place in ``Declarations``.
+/// A type of a random specification. Named types are identified by their index in ``Declarations``.
 indirect enum Type: Hashable {
   case bool
   case bounded(Int, Int)
@@ -26,7 +26,7 @@ struct Structure {
   /// Whether the struct is a message. If so, `link` is the field that selects its link, or nil for link 0.
   var isMessage = false
   var link: Int?
-  /// Whether it is a finite type of the specification's own: all of its fields are finite, the first changes fastest.
+  /// Whether the struct conforms to `Finite`. If so, all its fields are finite, and the first field changes fastest.
   var isFinite = false
 }
 
@@ -131,7 +131,7 @@ extension Declarations {
     }
   }
 
-  /// Whether a type has something of an interchangeable kind in it.
+  /// Whether a type contains interchangeable identities.
   func hasInterchangeable(_ type: Type) -> Bool {
     switch type {
     case .bool, .bounded, .integer, .enumeration: false
@@ -146,7 +146,7 @@ extension Declarations {
     }
   }
 
-  /// The link of a message, by which a first-in, first-out network orders.
+  /// The link that carries a message. A FIFO network keeps the order within each link.
   func link(of message: Plain, _ type: Type) -> Int {
     switch type {
     case .packet(let node, _):

@@ -1,7 +1,7 @@
 /// A random protocol in which two nodes ask each other in numbered terms, as Swift text.
 ///
-/// In its plain form, late messages and several fields are dead. Each twist brings some of them back to life, often only on
-/// a long and rare path.
+/// In its plain form, late messages and several fields are dead. Each twist makes some of them live again, often only
+/// on a long and rare path.
 struct Conversation {
   let text: String
 

@@ -12,7 +12,8 @@ import Testing
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
   }
 
-  /// These notice faults of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in that folder says which.
+  /// These seeds detect the seeded bugs of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml`
+  /// in that folder says which.
   private static let tellingSeeds = [1, 3, 5, 14, 22, 34, 39]
 
   @Test func aReducedSearchAgreesWithThePlainOne() async throws {
@@ -54,7 +55,7 @@ import Testing
         let right = try #require(plain[model])
         let seed = try #require(Int(model.filter(\.isNumber)))
         let text = try #require(texts[seed])
-        // Of a violation and a failure, either can come first.
+        // The search may find either the violation or the evaluation error first.
         let isEither =
           text.contains("Overflow") && [right, given].allSatisfy { ["violated", "spec-error"].contains($0.verdict) }
         if given.verdict != right.verdict && !isEither { print("differs: seed \(seed): \(given.summary)") }

@@ -1,7 +1,8 @@
-/// A small random protocol, as Swift text, in which the analyses of `--reduce` meet.
+/// A small random protocol, as Swift text, that exercises the analyses of `--reduce` together.
 ///
-/// Workers run short programs, as roles or with a counter of lines. They often write a value that is already there, so a variable
-/// is dead where every execution has the same value in it. Messages are ignored, noted, or reset their network.
+/// Workers run short programs, as roles or with a program counter. They often write a value that is already there, so a
+/// variable is dead where every execution has the same value in it. Messages are ignored, noted, or reset their
+/// network.
 struct Workshop {
   let text: String
 

@@ -46,7 +46,7 @@ extension Programs.Interpreter {
       if call.quorum != nil { proceedIfComplete(&evaluation) }
       return finish(step.title, [], thread, evaluation)
     }
-    // A reply that stays is late, unless a later call can take it or this one counts it again.
+    // A duplicate reply that stays in flight is late, unless a later call can accept it or this call counts it again.
     for delivery in deliveries(\.replies[call.service], service.channel, start)
     where isAwaited(delivery.message) && (delivery.fault == nil || call.accepting == .toAnyCall || !call.deduplicates) {
       var evaluation = delivery.evaluation
@@ -121,7 +121,7 @@ extension Programs.Interpreter {
     }
   }
 
-  /// How many further replies end a call for certain.
+  /// The number of further replies that are certain to complete a call.
   private func missing(_ quorum: Programs.Quorum?, _ asked: [Int: Int]) -> Int {
     let replied = asked.values.reduce(0, +)
     switch quorum {

@@ -74,7 +74,8 @@ extension [Programs.Frame] {
     }
   }
 
-  /// The statements to which the text leads from the next one, by both ways of each condition. Nil is the end.
+  /// The statements that control flow can reach from the next statement, through both branches of
+  /// each condition. Nil means the end.
   func ahead(in program: [Instruction], passesSteps: Bool) -> Set<Instruction?> {
     var found: Set<Instruction?> = []
     var pending = [self]

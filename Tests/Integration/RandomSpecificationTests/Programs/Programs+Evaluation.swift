@@ -13,7 +13,7 @@ extension Programs {
     var role = 0
     var identity = 0
     var thread = 0
-    /// The processes as `s` shows them, if that is not as they were before the step.
+    /// The processes as the code sees them through `s`, if they differ from those before the step.
     var visible: [[Process]]?
     var arguments: [Int] = []
     /// The locals that were read before they were written.

@@ -1,5 +1,5 @@
 extension Programs {
-  /// Makes a random design. Most are too large or too dull; `Trial` asks for others until one fits.
+  /// Generates a random design. Most designs are too large or trivial, so `Trial` retries until one is suitable.
   struct Generator {
     var random: RandomSource
     var design: Design
@@ -201,7 +201,8 @@ extension Programs {
       }
     }
 
-    /// Often it says that a key is deleted or that a call ends, which depends on the fairness of a server.
+    /// A random response property. It often says that a key is deleted or a call ends, which depends
+    /// on a server's fairness.
     private mutating func response() -> Property.Claim {
       func ends(_ term: Term) -> Property.Claim { .leadsTo(.less(.constant(0), term), .equal(term, .constant(0))) }
       if design.hasStore && chance(0.3, for: .renewal, .deadHolder) { return ends(.stored(key: 0)) }
@@ -223,7 +224,7 @@ extension Programs {
         }
       }
       var claims: [(String, Property.Claim)] = [("nothing", .always(.always)), ("locals", .always(everything))]
-      // It holds, but it reads a local or the ghost only where two conditions are true.
+      // This property holds, but reads a local or the ghost only when two conditions are true.
       let hidden = has(.ghost) && random.chance(0.5) ? Term.cell(.shared(Shared.ghost)) : census(ofLocal: true)
       claims.append(("rare", .always(.or(.not(.and(condition(), condition())), .less(hidden, .constant(3))))))
       for name in ["first", "second"] {

@@ -95,7 +95,7 @@ extension Programs.Generator {
     }
   }
 
-  /// Mostly a local of one of some sorts, if the role has one.
+  /// A random local of one of these sorts. The result is nil if there is none, and sometimes at random.
   private mutating func local(among sorts: [Programs.Sort]) -> Int? {
     guard random.chance(0.8) else { return nil }
     if context.hasPerRequestLocal { return Programs.Local.perRequest }

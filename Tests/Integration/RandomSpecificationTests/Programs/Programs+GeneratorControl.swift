@@ -10,9 +10,9 @@ extension Programs.Generator {
     var isConcurrent = false
     var hasPerRequestLocal = false
     var isInLoop = false
-    /// Whether it is in a procedure or in Swift's `for`.
+    /// Whether the code is in a procedure or a Swift `for` loop.
     var isRepeated = false
-    /// Whether it is in a `ForEach`.
+    /// Whether the code is in a `ForEach`.
     var hasCurrent = false
   }
 
@@ -82,7 +82,7 @@ extension Programs.Generator {
       if case .goto = statement.kind {
         statement.kind = targets.isEmpty ? .jump(.exit) : .goto(random.pick(targets))
       } else if isClosed(statement) {
-        // Both uses of a procedure, and both rounds, get the same random numbers, and so the same targets.
+        // Both uses of a procedure, and both loop iterations, get the same random numbers, and so the same targets.
         random = starts[statement.name] ?? random
         starts[statement.name] = random
         aimJumps(in: statement.blocks[0], around: targets, hasTargets: hasTargets && statement.name != nil)
@@ -153,7 +153,7 @@ extension Programs.Generator {
     return Instruction(.forEach, name: name, [[Instruction(.loop(.hasNext), [body])]])
   }
 
-  /// One use of a new procedure, or two, or two rounds of Swift's `for`.
+  /// Generates one or two uses of a new procedure, or a Swift `for` loop with two iterations.
   private mutating func repeated(size: Int) -> [Instruction] {
     let name = random.chance(0.6) ? newName("f") : nil
     let count = name == nil || random.chance(0.3) ? 2 : 1

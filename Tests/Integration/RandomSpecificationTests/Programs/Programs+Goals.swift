@@ -1,4 +1,4 @@
-/// Whether a design shows what its seed asks for.
+/// Checks whether a design reaches the goal that its seed selects.
 extension Programs.Graph {
   func reaches(_ goal: Programs.Goal) -> Bool {
     func hasRequests(_ test: ([Programs.Message]) -> Bool) -> Bool {

@@ -1,7 +1,7 @@
 import Foundation
 
 extension Programs {
-  /// All reachable states of a design, whole, in breadth-first order.
+  /// All reachable states of a design, without any reduction, in breadth-first order.
   struct Graph {
     typealias Edge = (step: Step, target: Int)
 

@@ -11,7 +11,7 @@ extension Programs {
 
   enum Agent: Hashable {
     case thread(role: Int, identity: Int, index: Int, handler: String?)
-    /// The part is a target, or a calling thread and a target.
+    /// `part` identifies a target, or a calling thread and a target.
     case action(Int, part: [Int])
     case handler(String, link: [Int])
     case expiry(key: Int)

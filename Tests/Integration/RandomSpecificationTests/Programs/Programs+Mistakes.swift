@@ -3,7 +3,8 @@ extension Programs {
   struct Mistakes {
     /// For each role and thread, the locals of the unnamed conditions that lead to each statement.
     private let tested: [[[Instruction?: Set<Int>]]]
-    /// A mistake is only possible where the documentation leaves it open, for example if the budget forbids the write.
+    /// A mistake is possible but not certain if the documentation leaves the case open, for example if the budget
+    /// forbids the write.
     private(set) var isPossible = false
     private(set) var isCertain = false
 

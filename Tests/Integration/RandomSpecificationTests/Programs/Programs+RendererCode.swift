@@ -45,7 +45,7 @@ extension Programs.Jobs {
 extension Programs {
   /// Writes terms, conditions and effects as Swift.
   struct Code {
-    /// What the code of all specifications of a file uses.
+    /// The declarations that all specifications in a file share.
     static let preamble = """
       import DistCheck
 

@@ -49,7 +49,7 @@ extension Programs {
 }
 
 extension Programs.Design {
-  /// Whether a state of a trace has the plain variables, the ghost and the locals of a state.
+  /// Whether a state in a trace has the same plain variables, ghost and locals as the interpreter's state.
   func shows(_ shown: [String: Any], _ state: State) -> Bool {
     func has(_ object: [String: Any]?, _ field: Programs.Field, _ value: Int) -> Bool {
       let shown = object?[field.name]

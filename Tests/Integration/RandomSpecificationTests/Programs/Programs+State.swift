@@ -74,7 +74,7 @@ extension Programs {
     /// Empty for a plain message; sender and receiver for a packet; role, identity, thread, service and target
     /// for a call.
     var link: [Int] = []
-    /// A third value is a counter.
+    /// The payload. Its third value, if any, is a counter.
     var values: [Int]
     /// The number of a request, which its reply repeats. It is 0 once nobody can wait for it.
     var number = 0
@@ -94,7 +94,7 @@ extension Programs {
     var processes: [[Process]] = []
     var network: [Message] = []
     var packets: [Message] = []
-    /// These have a list for each service.
+    /// The requests and replies in flight, indexed by service.
     var requests: [[Message]] = []
     var replies: [[Message]] = []
     var jobs: [Int] = []

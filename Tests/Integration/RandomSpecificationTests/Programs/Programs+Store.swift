@@ -46,7 +46,7 @@ extension Programs.State {
     while changes.count > count { compacted = changes.removeFirst().revision }
   }
 
-  /// Takes from a process the leases that it holds, and those that it has asked for.
+  /// Detaches a process from the leases that it holds or has requested.
   mutating func orphanLeases(of process: [Int]) {
     holders = holders.filter { !$0.value.starts(with: process) }
     for (index, request) in requests.last!.enumerated() where request.kind == .lease {

@@ -22,7 +22,7 @@ extension Programs {
     private struct Move: Hashable {
       var thread: Int
       var from: [Place]
-      /// It is empty if the guard was false.
+      /// The threads' places after the step, or empty if the guard was false.
       var to: [Place]
       var read: Set<Int>
       var written: Set<Int>
@@ -59,7 +59,7 @@ extension Programs {
       }
     }
 
-    /// What every search keeps, and what a search can keep at most.
+    /// The locals that every search must keep, and those that a search may keep.
     func alive() -> (least: Alive, most: Alive) {
       let possible = possible()
       let all = Set(moves.flatMap { [$0.from, $0.to] })

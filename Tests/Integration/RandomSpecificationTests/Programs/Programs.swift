@@ -6,7 +6,7 @@ extension Programs {
   enum Sort {
     /// These hold 0, 1 or 2. A flag holds 0 or 1. An optional holds 0 for nil, and 3 for a reply of 0.
     case bounded, flag, hue, optional, integer
-    /// An integer that only grows, and of which only the parity is read. A view leaves the parity.
+    /// An integer that only grows, and of which only the parity is read. A view reduces it to its parity.
     case parity
     /// These hold any natural number. An optional counter holds -1 for nil.
     case counter, optionalCounter
@@ -61,7 +61,8 @@ extension Programs {
   /// A number from 0 to 2.
   indirect enum Term {
     case constant(Int), cell(Cell), sum(Term, Term)
-    /// How many processes of a role say yes. `usesSets` chooses between two ways to write it.
+    /// The number of a role's processes for which the question is true. `usesSets` chooses between
+    /// two ways to write it.
     case census(role: Int, Question, usesSets: Bool)
     case ordinal, spread
     /// The current element of the cursor, and the value of a key of the store.
@@ -80,7 +81,7 @@ extension Programs {
     case owns, always, isSynced
     /// Elements are left in the cursor.
     case hasNext
-    /// The invariant of the `Assert`s of a name.
+    /// The invariant formed by all `Assert`s with this name.
     case asserted(String)
   }
 
@@ -163,7 +164,8 @@ extension Programs {
       case line(Body, chooses: Bool), each(Body), wait(Condition), assert(Condition), receive(Body, isPacket: Bool)
       case call(Call), answer(Server), reply(Server), watch(event: [Effect], listed: [Effect])
       case branch(Condition), loop(Condition?), either, procedure
-      /// The block of a `ForEach` is a loop that begins with `next`. That of Swift's `for` consists of rounds.
+      /// The block of a `ForEach` is a loop that begins with `next`. A Swift `for` loop has a `round`
+      /// for each iteration.
       case forEach, next(isFixed: Bool), unrolled, round
       case goto(String), jump(Jump)
     }
@@ -196,7 +198,8 @@ extension Programs {
   enum Crashes { case never, anywhere, restarting }
 
   struct Routine {
-    /// The handlers of one step are a loop around an `Either`. A longer one is a loop around a step and a procedure.
+    /// Single-step handlers form a loop around an `Either`. A multi-step handler is a loop around a
+    /// step and a procedure.
     enum Kind { case plain, shortHandlers, longHandler }
     var program: [Instruction]
     var isDaemon = false
@@ -290,7 +293,7 @@ extension Programs {
     case jobs, peers
   }
 
-  /// What the design of a seed has to show. Without a goal, these would be rare among small designs.
+  /// A situation that a seed's design must reach. Without a goal, these situations would be rare in small designs.
   enum Goal: String, CaseIterable {
     case mistake, quorum, nestedCall, twoCallingRoles, twoConnections, sharedService, noReadyServer, secondElement
     case refusedWrite, secondReply, twoRequests, deadHolder, renewal, watchEvent, lateRead, starvation
@@ -312,7 +315,7 @@ extension Programs {
     var history = 0
     /// Whether the store has `expiry: .whenHolderIsDown`.
     var hasHolders = false
-    /// It applies to each fair `Serve`, and to each handler of one step that is no fault.
+    /// Whether each fair `Serve`, and each single-step handler that is not a fault, is fair to each caller.
     var isFairToEachCaller = false
     var jobs = Jobs.set
     var roles: [Role] = []
@@ -325,7 +328,7 @@ extension Programs {
 
     func size(of family: Family) -> Int { family == .client ? clients : family == .server ? servers : 1 }
 
-    /// An identity as the arguments of a step show it. They leave out that of a `Single`.
+    /// An identity as it appears in a step's arguments. The identity of a `Single` is omitted.
     func label(_ identity: Int, of family: Family) -> [String] {
       family == .single ? [] : ["\(family == .client ? "c" : "s")\(identity)"]
     }

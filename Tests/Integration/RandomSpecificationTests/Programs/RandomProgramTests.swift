@@ -74,7 +74,8 @@ import Testing
     }
   }
 
-  /// Makes each run. The models that drop late requests run again with all requests, which gives exact counts.
+  /// Runs the trials with each set of options. The models that drop late requests run again with all requests, which
+  /// gives exact counts.
   private func compare(_ trials: [Programs.Trial], _ runs: [[String]], _ command: Command) async throws {
     for options in runs {
       let first = try await results(trials, options, command)

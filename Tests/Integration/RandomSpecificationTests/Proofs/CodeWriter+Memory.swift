@@ -71,7 +71,8 @@ extension CodeWriter {
     return total
   }
 
-  /// A copy of a map that must survive a change of the original. `distcheck` removes copies that it takes for needless.
+  /// A copy of a map that must survive a change of the original. `distcheck` removes copies that it
+  /// considers unnecessary.
   mutating func copyBeforeChange() -> String {
     let value = stateNumber()
     let slot = bind("Slot", "Slot(\(residue(stateNumber(), 8)))")

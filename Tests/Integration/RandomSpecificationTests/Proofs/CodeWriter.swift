@@ -82,7 +82,7 @@ struct CodeWriter {
     case .extreme: expression = "\(random.pick(["min", "max"]))(\(number(inner)), \(stateNumber()))"
     case .staticNumber:
       let name = newName("limit")
-      // Swift computes the second kind at its first use, and not when it compiles.
+      // Swift computes the second expression on first use, not at compile time.
       let value = random.chance(0.5) ? "\(random.int(-4...9))" : "(1...\(random.int(2...4))).map { $0 * $0 }.count"
       members.append("static let \(name): Int = \(value)")
       expression = "Self.\(name) - \(number(inner))"
@@ -104,7 +104,7 @@ struct CodeWriter {
     return bind("Int", expression)
   }
 
-  /// The sum of a few numbers. A long one has many idioms, and a short one is seldom refused for one of them.
+  /// The sum of a few numbers. A long sum covers many idioms, and a short sum is less likely to be refused.
   mutating func sum() -> String {
     let terms = (0..<random.int(1...3)).map { _ in number(random.int(1...2)) }
     return terms.count == 1 ? terms[0] : bind("Int", terms.joined(separator: " + "))

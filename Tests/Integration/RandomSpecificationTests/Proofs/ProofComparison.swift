@@ -3,7 +3,7 @@ import TestSupport
 
 /// Compares what `prove`, `--reduce`, `--fewest-faults` and `diff` say of some specifications with the plain search.
 struct ProofComparison {
-  /// What is counted, so that a test can tell that its comparisons were not empty.
+  /// The events that are counted to show that the comparisons were not vacuous.
   enum Event: String, CaseIterable {
     case proved, refuted, refused
     /// An invariant that `prove` neither proves nor refutes.
@@ -33,7 +33,7 @@ struct ProofComparison {
   static let timeout = ["--timeout", Scale.factor > 1 ? "2m" : "9m"]
 
   let command: Command
-  /// Whether all models are reduced, each in every way. Otherwise a few are, and the ways take turns.
+  /// Whether to test every model with every set of reduction options. Otherwise a few models use the sets in rotation.
   let isThorough: Bool
   var reductionTurn = 0
   /// The answers of the plain search, by model.
@@ -96,7 +96,7 @@ struct ProofComparison {
       Difference(seed: specification.seed, model: "model \"\(model)\"", run: run, kind: kind, details: details))
   }
 
-  /// Whether a refusal says where the code is that it refuses.
+  /// Whether an error message names a source line.
   static func namesLine(_ message: String) -> Bool { message.contains(/line [1-9]|\.swift:[1-9]/) }
 
   /// The exit code, and the most telling lines of standard error.
@@ -137,7 +137,7 @@ struct ProofComparison {
     }
   }
 
-  /// Two properties of one name are refused by every command, and never taken for one.
+  /// Every command refuses two properties with the same name, instead of merging them.
   private mutating func compareDuplicate(of specification: ProofSpecification) async throws {
     guard specification.hasDuplicate else { return }
     let model = specification.model(.duplicate)

@@ -13,7 +13,7 @@ extension ProofSpecification {
   }
 }
 
-/// A specification while it is written.
+/// A specification under construction.
 private struct Draft {
   var specification: ProofSpecification
   let parts: [StatePart]
@@ -32,7 +32,7 @@ private struct Draft {
     set { code.random = newValue }
   }
 
-  /// A condition that decides every number that the code reads from the state.
+  /// A condition that fixes the value of every number that the code reads from the state.
   var pin: String { (gate + parts.map(\.pin)).joined(separator: " && ") }
 
   mutating func finished() -> ProofSpecification {
@@ -80,8 +80,8 @@ private struct Draft {
   }
 
   // A random invariant is rarely inductive, and a wrong formula would rarely change its verdict. So the next two
-  // methods compute a number where the pin is true, and claim of each residue that the number never has it. A run
-  // refutes one claim, and the others are inductive. A formula that computes another residue proves the false claim.
+  // methods compute a number where `pin` is true, and claim of each residue that the number never has it. A run refutes
+  // one claim, and the others are inductive. A formula that computes another residue proves the false claim.
 
   private mutating func addComputingAction() {
     specification.fields.append("var result: Bounded<0, \(Self.residues)> = \(Self.residues)")
@@ -111,7 +111,8 @@ private struct Draft {
     specification.invariants.append(.init(names: names, condition: condition))
   }
 
-  /// A number that takes 50,000 values. The gate is one of the last, so a sample of states misses what lies behind it.
+  /// Adds a number with 50,000 values. The guards require one of the last values, so a sample of
+  /// states misses their actions.
   ///
   /// The values form a binary tree and not a chain, which keeps counterexamples short.
   private mutating func addDial() {

@@ -54,7 +54,7 @@ struct ProofSpecification: Sendable {
     func isWithin(_ other: Faults) -> Bool { crash <= other.crash && loss <= other.loss }
   }
 
-  /// What `--fewest-faults` is given.
+  /// The value for `--fewest-faults`.
   static let faultLimit = 3
 
   /// Every way to have at most `faultLimit` faults. Each has a model.
@@ -83,7 +83,7 @@ struct ProofSpecification: Sendable {
   var singleInvariant = ""
   var faultInvariant: String?
   var hasDuplicate = false
-  /// What `prove --bound` is given.
+  /// The value for `prove --bound`.
   var bound = 1
   /// The names of the idioms in the code.
   var idioms: Set<String> = []

@@ -21,7 +21,7 @@ extension ProtocolGenerator {
     return .mutate(mutation, medium.place, medium.type, [.construct(message, [body, me])])
   }
 
-  /// What a process does to a shared variable.
+  /// A random update of a shared variable by a process.
   mutating func change(by me: RandomExpression) -> Statement {
     let (place, type) = random.pick(variables)
     let isSet = isSet((place, type), for: me)
@@ -49,7 +49,7 @@ extension ProtocolGenerator {
     }
   }
 
-  /// What a process asks about the messages or a shared variable.
+  /// A random condition that a process tests on the messages or a shared variable.
   mutating func condition(of me: RandomExpression) -> RandomExpression {
     var condition = isSet(random.pick(variables), for: me)
     if let medium, onlyLooksUp {

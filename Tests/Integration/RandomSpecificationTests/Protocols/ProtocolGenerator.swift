@@ -1,7 +1,7 @@
 /// Makes a specification that looks like a protocol.
 ///
-/// Equal processes go through stages. No step leads back to an early stage, so all cycles come late. On their way, the
-/// processes send messages and use shared variables. The text is short, because compiling it is most of the cost.
+/// Identical processes go through stages. No step leads back to an early stage, so all cycles come late. On their way,
+/// the processes send messages and use shared variables. The text is short, because compiling it is most of the cost.
 struct ProtocolGenerator {
   static var process: Type { .identity(0) }
   static var small: Type { .bounded(0, 2) }
@@ -98,8 +98,8 @@ struct ProtocolGenerator {
 
   // MARK: Actions
 
-  /// - Parameter isInStep: Whether processes wait for each other at the early stages. That makes a long beginning of
-  ///   few states.
+  /// - Parameter isInStep: Whether processes wait for each other at the early stages. The search then
+  ///   begins with many narrow levels.
   private mutating func makeActions(isInStep: Bool) {
     let parameter = variable()
     let me = RandomExpression.read(Place(root: parameter))

@@ -29,7 +29,7 @@ import Testing
     ["--table-rows", "1000", "--direct-every", "2"],
   ]
 
-  /// Each search starts a process, so the models of a protocol share these ways between them.
+  /// Each search starts a process, so these option sets are divided among a protocol's models.
   private static let sharedRuns = [
     ["--tables", "always", "--threads", "2"], ["--table-rows", "1", "--threads", "1"],
     ["--table-rows", "2", "--threads", "2"], ["--table-rows", "3", "--threads", "1"],
