@@ -62,7 +62,9 @@ package final class Communicator {
 
   /// Creates a communicator with a single rank.
   package static func alone() -> Communicator {
-    Communicator(MemoryTransport.world(of: 1)[0]) { _ in preconditionFailure("a single rank has lost another") }
+    Communicator(MemoryTransport.world(of: 1)[0]) { _ in
+      preconditionFailure("a communicator with only one rank reported a lost peer")
+    }
   }
 
   // MARK: Messages

@@ -44,7 +44,8 @@ struct RowCheck {
       EngineBug.require(list.known == known | 1 << dimension, "an edge has the wrong known dimensions")
       EngineBug.require(edge.position == tables.position(of: dimension), "an edge reads the wrong dimension")
       EngineBug.require(
-        !list.isEmpty && list.allSatisfy { $0.action < code.actions.count }, "an edge lists no instances of actions")
+        !list.isEmpty && list.allSatisfy { $0.action < code.actions.count },
+        "an edge has no action instances, or refers to an unknown action")
     }
   }
 

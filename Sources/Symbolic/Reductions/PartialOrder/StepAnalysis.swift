@@ -356,7 +356,8 @@ public struct StepAnalysis {
     }
   }
 
-  /// Steps that can make a violated property hold are explored together with all that can violate it.
+  /// Adds the conflicts for a state property. If the search explores a step that can make the property true again, it
+  /// must also explore every step that can violate the property.
   ///
   /// - Parameter isSought: Whether the search looks for a state that satisfies the predicate, rather than one that
   ///   violates it.
