@@ -3,7 +3,7 @@ import DistCheck
 extension CallDesign {
   /// For each rule of the reduction, a design in which the search would miss something without that rule.
   static var traps: [String: CallDesign] {
-    [privacy, visibility, replies, monitoring].reduce([:]) { $0.merging($1) { first, _ in first } }
+    [privacy, visibility, replies, choices, monitoring].reduce([:]) { $0.merging($1) { first, _ in first } }
   }
 
   private static var put: Instruction { .call(Request()) }
@@ -63,6 +63,21 @@ extension CallDesign {
         program: [post, .line(.local), put], transport: .fifo, serverCrashes: .restarting, budget: [.crash: 1]),
       "a server crashes before its Reply": Self(
         program: [impatient, publish], server: .severalSteps, serverCrashes: .anywhere, budget: [.crash: 1]),
+    ]
+  }
+
+  private static var choices: [String: CallDesign] {
+    func disturbed(_ choice: Instruction) -> Self { Self(program: [choice, put], hasDisturbance: true) }
+    return [
+      "a choice reads the shared state": disturbed(.choice(.readShared, .both)),
+      "another step enables a branch": disturbed(.choice(.local, .sharedGuard)),
+      "another step adds a branch": disturbed(.choice(.local, .sharedCollection)),
+      "a choice has no branch": disturbed(.choice(.local, .none)),
+      "a thread chooses forever": disturbed(.endlessChoice),
+      "a branch is a fault": Self(program: [.faultyBranch, put], budget: [.loss: 1]),
+      "only deep choices use the shared state": Self(
+        program: [.readClock, .choice(.local, .sometimesSharedGuard), put], delayOfObservations: 25,
+        hasDisturbance: true),
     ]
   }
 

@@ -36,6 +36,21 @@ struct CallDesign {
     case either(Request)
     case conditional(Instruction)
     case forEach(IterationOrder)
+    case choice(Effect, Options)
+    /// An `Either` whose second branch is a fault.
+    case faultyBranch
+    case endlessChoice
+    /// Sets the client's value to 1 if the clock has reached `delayOfObservations` before the disturbance.
+    case readClock
+  }
+
+  /// The values from which a line chooses.
+  enum Options: CaseIterable {
+    case both, range, none
+    /// The guard, or the collection, allows the second value only after the disturbance.
+    case sharedGuard, sharedCollection
+    /// Like `sharedGuard`, but only if the client's value is not 0.
+    case sometimesSharedGuard
   }
 
   enum Server: CaseIterable { case oneStep, guarded, severalSteps, concurrent, nested, answersOnce }
@@ -99,6 +114,32 @@ extension CallDesign {
     isSymmetric = clients == 2 && dice.oneIn(2)
     dropsLateRequests = dice.oneIn(2)
     covers = !dice.oneIn(6)
+  }
+
+  /// A random design with a choice.
+  static func choosing(seed: Int) -> CallDesign {
+    var dice = Dice(generator: SplitMix64(seed: ~seed))
+    var design = CallDesign(seed: seed)
+    let options = dice.oneIn(2) ? .both : dice.pick(from: Options.allCases)
+    let choice: Instruction = dice.oneIn(4) ? .either(dice.request()) : .choice(dice.effect(), options)
+
+    design.program = design.program.suffix(2)
+    design.program.insert(choice, at: dice.pick(0, 1))
+    return design
+  }
+
+  /// A random design with late reads that cannot be dropped, because they can use up the fault budget.
+  static func abandoningReads(seed: Int) -> CallDesign {
+    var dice = Dice(generator: SplitMix64(seed: ~seed))
+    var design = CallDesign(seed: seed)
+    let read = Request(callee: .get, quorum: dice.pick(nil, 0, 1), attempts: 1, reply: dice.pick(.nothing, .local))
+
+    design.program = [.call(read)] + design.program.suffix(dice.pick(1, 1, 2))
+    design.clients = design.isSymmetric ? 2 : 1
+    design.transport = dice.pick(.unordered.losing, .unordered.losing, .unordered.duplicating, .fifo)
+    design.budget = [.crash: 1, .delay: 1, .loss: 1, .duplication: 1]
+    design.dropsLateRequests = true
+    return design
   }
 
   private struct Dice {

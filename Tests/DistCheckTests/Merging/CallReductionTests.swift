@@ -79,6 +79,64 @@ import Testing
     }
   }
 
+  @Test(arguments: [CallDesign.Options.both, .range]) func aPrivateChoiceComesFirst(among options: CallDesign.Options)
+    throws
+  {
+    let design = CallDesign(program: [.choice(.local, options), .call(Request())], clients: 2)
+    let result = try search(design)
+
+    #expect(result.holds && result.facts.mergedSteps.contains("step 0 (choice)"))
+    // Each client chooses in three states: before the other has chosen, and after each of its two choices.
+    #expect(result.actions.first { $0.name == "step 0" }?.coverage.taken == 12)
+    #expect(try result.distinctStates == search(design, threads: 3).distinctStates)
+  }
+
+  @Test(arguments: Awakening.allCases) func servesOnlyHarmlessRequestsEarly(_ awakening: Awakening) throws {
+    var options = SearchOptions(threads: 1)
+    options.mergesCalls = true
+    options.coversStates = true
+    options.dropsLateRequests = true
+    let system = try SleepingRequest<CallComparison.Flag>(awakening: awakening).lowered()
+    let result = Checker(system, options: options).check()
+
+    #expect(result.facts.mergedSteps.contains("put (late request)") == (awakening == .never))
+    #expect(result.holds == (awakening == .never))
+    guard !result.holds else { return }
+
+    let trace = try #require(result.counterexample)
+    #expect(try Checker(system).replay(trace.token).violated == [awakening == .blocksConnection ? "deadlock" : "good"])
+  }
+
+  @Test func runsThePlainSearchIfLittleCanBeMerged() throws {
+    var design = CallDesign(program: [.call(Request(quorum: 2)), .line(.writeShared)], clients: 2)
+    let result = try search(design)
+    let comparison = try CallComparison(design, mostStates: 2_000)
+
+    #expect(result.holds && !result.facts.hasReducedCalls)
+    #expect(result.facts.callNotes.contains { $0.contains("the replies of \"step 0\" cannot be merged") })
+    #expect(result.distinctStates == comparison.plain?.distinctStates)
+    // The comparison turns the transition cache off, so the plain search has no advantage.
+    #expect(comparison.reduced?.facts.hasReducedCalls == true)
+
+    design.clients = 1
+    design.clientCrashes = .anywhere
+    #expect(try search(design).facts.hasReducedCalls)
+  }
+
+  @Test(arguments: ["(choice)", "(late request)"]) func randomProgramsAgree(using rule: String) throws {
+    let count = 8 * Scale.factor
+    var uses = 0
+
+    for seed in 0..<count {
+      let design: CallDesign = rule == "(choice)" ? .choosing(seed: seed) : .abandoningReads(seed: seed)
+      let comparison = try CallComparison(design, mostStates: 600)
+      #expect(comparison.differences == [], "seed \(seed)")
+      if comparison.reduced?.facts.mergedSteps.contains(where: { $0.hasSuffix(rule) }) == true { uses += 1 }
+    }
+
+    #expect(4 * uses >= count, "only \(uses) of \(count) programs used the rule")
+  }
+
   @Test func randomProgramsAgree() throws {
     let count = 12 * Scale.factor
     var smaller = 0

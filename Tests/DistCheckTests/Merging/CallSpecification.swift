@@ -111,11 +111,44 @@ struct CallSpecification<Opaque: Variables>: Specification {
       } or: {
         statement(.line(.local), named: "instead")
       }
+    case .choice(let effect, let options): return choice(effect, from: options, named: name)
+    case .faultyBranch:
+      return Either {
+        statement(.line(.local), named: name)
+      } or: {
+        Line("fail", fault: .loss) { s, me in me.value = 5 }
+      }
+    case .endlessChoice: return While({ me in true }) { choice(.nothing, from: .both, named: name) }
+    case .readClock:
+      return Line(name) { [delay = design.delayOfObservations] s, me in
+        me.value = s.clock == delay && !s.isDisturbed ? 1 : 0
+      }
     case .conditional(let inner): return If({ me in me.value % 2 == 0 }) { statement(inner, named: name) }
     case .forEach(let order):
       guard design.secondThread.isEmpty else { return statement(.line(.local), named: name) }
       return ForEach(name, { s, me in Replica.Set.all }, as: \.cursor, order: order) {
         Line("visit") { s, me in me.value = Self.fold(me.value, Int8(me.cursor.value.index)) }
+      }
+    }
+  }
+
+  private func choice(_ effect: CallDesign.Effect, from options: CallDesign.Options, named name: String) -> Body {
+    typealias Process = Me<Client, CallerLocals>
+    let choose: (inout State, inout Process, Int8) -> Void = { s, me, value in Self.apply(effect, value, &s, &me) }
+
+    switch options {
+    case .range: return Line(name, for: Int8(1)...2, then: choose)
+    case .sharedCollection:
+      let elements: (borrowing State, Process) -> [Int8] = { s, me in s.isDisturbed ? [0, 1] : [0] }
+      return Line(name, each: elements, then: choose)
+    case .both, .none, .sharedGuard, .sometimesSharedGuard:
+      return Line(name, for: Bool.self) { s, me, isSecond in
+        if options == .none { return false }
+        if options == .both || !isSecond { return true }
+        if options == .sometimesSharedGuard && me.value == 0 { return true }
+        return s.isDisturbed
+      } then: { s, me, isSecond in
+        Self.apply(effect, isSecond ? 1 : 0, &s, &me)
       }
     }
   }

@@ -9,6 +9,12 @@ final class CallReduction: CallReducing {
   struct Settings {
     var merges: Bool
     var covers: Bool
+    /// Whether to serve late requests without effect at once, and which of them have turned out to have an effect.
+    var drains: Bool
+    var refutedShapes: Set<RequestShape> = []
+    /// Whether to give up if the plain search, which can use the transition cache, is probably faster.
+    var needsGain: Bool
+    var prefersChoices: Bool = true
     /// The marks of the services whose messages the specification inspects.
     var inspectedMarks: Set<Int> = []
     /// Whether a crash before a reply is the same as the handler's step followed by a crash. A `Step` property or the
@@ -25,6 +31,11 @@ final class CallReduction: CallReducing {
     let monitor: MergeMonitor
     let objections: Objections
     let origins: [StepMerger.Origin]
+    let priority: ChoicePriority
+    var drain: RequestDrain?
+
+    var refutedShapes: [RequestShape] { drain?.refutedShapes ?? [] }
+    var isOutdated: Bool { monitor.hasNewObservations || !objections.raised.isEmpty || !refutedShapes.isEmpty }
   }
 
   var settings: Settings
@@ -37,7 +48,9 @@ final class CallReduction: CallReducing {
   init(_ programs: ProgramLowering, _ normalizer: UnsafePointer<Normalizer>?, _ plan: SearchPlan) {
     self.programs = programs
     self.normalizer = normalizer
-    settings = Settings(merges: plan.isOn(.mergedCalls), covers: plan.isOn(.covering))
+    settings = Settings(
+      merges: plan.isOn(.mergedCalls), covers: plan.isOn(.covering), drains: plan.isOn(.lateRequests),
+      needsGain: plan.wishes.wanted.contains(.tables) && !plan.wishes.demanded.contains(.tables))
     forbiddenState = PagedMemory(byteCount: programs.layout.stride, sparse: true, largePages: false)
     forbiddenState?.forbid(first: programs.layout.stride)
 
@@ -50,7 +63,7 @@ final class CallReduction: CallReducing {
 
   var isActive: Bool { settings.merges || settings.covers }
 
-  var isOutdated: Bool { attempt.map { $0.monitor.hasNewObservations || !$0.objections.raised.isEmpty } ?? false }
+  var isOutdated: Bool { attempt?.isOutdated ?? false }
 
   // MARK: Reducing
 
@@ -60,6 +73,7 @@ final class CallReduction: CallReducing {
 
     while true {
       for objection in attempt?.objections.raised ?? [] { accept(objection) }
+      settings.refutedShapes.formUnion(attempt?.refutedShapes ?? [])
       attempt = nil
       guard isActive, let forbiddenState else {
         for role in programs.roles { role.lineTable?.pointee.observations.endRecording() }
@@ -75,10 +89,17 @@ final class CallReduction: CallReducing {
         StepMerger.Origin(
           role: programs.flows[$0]?.role, service: rules.channel(ofAction: $0), isNeedless: rules.isNeedlessLoss($0))
       }
-      let attempt = Attempt(rules: rules, merger: merger, monitor: monitor, objections: objections, origins: origins)
+      var attempt = Attempt(
+        rules: rules, merger: merger, monitor: monitor, objections: objections, origins: origins,
+        priority: ChoicePriority(rules.choices, merger, objections))
       self.attempt = attempt
+      guard survivesWalks(attempt) else { continue }
 
-      if survivesWalks(attempt) { return reduced(by: attempt) }
+      attempt.drain = chooseDrain(attempt)
+      if let drain = attempt.drain { merger.drained = drain.entries }
+      self.attempt = attempt
+      if !isOutdated { giveUpUnlessWorthwhile(attempt) }
+      if isActive && !isOutdated { return reduced(by: attempt) }
     }
   }
 
@@ -108,9 +129,13 @@ final class CallReduction: CallReducing {
     // A value that only traces show must not count as an observation.
     reduced.views = []
 
+    let preferred = attempt.priority.actions
     for (index, origin) in attempt.origins.enumerated() {
+      let priority = preferred.isEmpty || preferred.contains(index) ? nil : attempt.priority
       let expand = rules.system.actions[index].expand
       reduced.actions[index].expand = { [merger = attempt.merger] state, buffer, first, limit in
+        if priority?.isPending(in: state) == true { return -1 }
+
         var successor = buffer.pointee.next
         let next = expand(state, buffer, first, limit)
         while successor < buffer.pointee.next {
@@ -122,8 +147,11 @@ final class CallReduction: CallReducing {
     }
 
     reduced.properties = reduced.properties.map { checkingSkippedLines($0, attempt) }
-    let test = PropertyTable.Predicate.always { [monitor = attempt.monitor] state in
-      monitor.check(state)
+    let test = PropertyTable.Predicate.always {
+      [monitor = attempt.monitor, priority = attempt.priority, drain = attempt.drain] state in
+      guard monitor.check(state) else { return true }
+      priority.check(state)
+      drain?.check(state)
       return true
     }
     reduced.properties.append(
@@ -197,10 +225,51 @@ final class CallReduction: CallReducing {
     }
 
     attempt.merger.isLearning = false
+    attempt.priority.endLearning()
     for (action, record) in records.enumerated() {
       records[action] = StepMerger.Record(isExcluded: record.isExcluded || record.wasTried && !record.wasPrivate)
     }
     return true
+  }
+
+  /// Chooses the late requests that have no effect in any state of some random walks. The search tests all other states.
+  private func chooseDrain(_ attempt: Attempt) -> RequestDrain? {
+    let channels = attempt.rules.channels.filter(\.hasLateRequests)
+    guard settings.merges, settings.drains, !channels.isEmpty else { return nil }
+
+    let system = reduced(by: attempt)
+    let limit = EvaluationLimit(.seconds(5))
+    defer { limit.end() }
+    let states = PlainWalk.sample(of: system, walks: 16, steps: 60, until: limit)
+
+    var chosen: [RequestShape] = []
+    var room = RequestShape.mostProbes
+    for shape in channels.flatMap({ RequestShape.all(of: $0, in: states) }) {
+      guard shape.cost <= room, !settings.refutedShapes.contains(shape), !limit.isReached else { continue }
+
+      let drain = RequestDrain([shape], attempt.rules, attempt.merger.services, normalizer)
+      let isInert: Bool? = unlessFailing {
+        for state in states { evaluating { drain.check(state) } }
+        return true
+      }
+      guard isInert == true else { continue }
+      chosen.append(shape)
+      room -= shape.cost
+    }
+    return chosen.isEmpty ? nil : RequestDrain(chosen, attempt.rules, attempt.merger.services, normalizer)
+  }
+
+  private func giveUpUnlessWorthwhile(_ attempt: Attempt) {
+    guard settings.needsGain, attempt.drain == nil, attempt.priority.actions.isEmpty else { return }
+
+    let limit = EvaluationLimit(.seconds(5))
+    defer { limit.end() }
+    let estimate = GainEstimate(rules: attempt.rules, merger: attempt.merger, origins: attempt.origins)
+    guard let call = estimate.obstacle() else { return }
+
+    giveUp(
+      because: "the replies of \"\(call)\" cannot be merged, so the plain search is probably faster; "
+        + "collect them with into:, or pass --tables never to reduce anyway")
   }
 
   private func learn(from error: EvaluationError) -> Bool {
@@ -224,6 +293,7 @@ final class CallReduction: CallReducing {
     case .stuttering: giveUp(because: "a Step property is false for a step that changes nothing")
     case .replacement: giveUp(because: "an effect replaces a whole Processes, Method or Service value")
     case .constraint: settings.splitsCrashes = false
+    case .choice: settings.prefersChoices = false
     case .observation: break
     }
   }
@@ -240,6 +310,12 @@ final class CallReduction: CallReducing {
   /// before it, so the plain search has to find the error again.
   func withdraw(after fault: CheckResult.Fault?) -> Bool {
     guard isActive else { return false }
+    if attempt?.drain != nil {
+      // The probes also run handlers in states that no request reaches, where a correct handler may fail.
+      settings.drains = false
+      return true
+    }
+
     giveUp(because: fault == nil ? "a trace could not be completed" : "the reduced search met an evaluation error")
     return true
   }
@@ -271,8 +347,13 @@ final class CallReduction: CallReducing {
     if let index = result.properties.lastIndex(where: { $0.kind == .always }) { result.properties.remove(at: index) }
     result.facts.coveredFields = coveredFields(attempt.rules)
 
-    for (index, record) in attempt.merger.records.enumerated() where record.wasMerged {
-      result.facts.mergedSteps.append(result.actions[index].name)
+    let preferred = attempt.priority.actions
+    for (index, record) in attempt.merger.records.enumerated() {
+      let name = result.actions[index].name
+      if preferred.contains(index) { result.facts.mergedSteps.append("\(name) (choice)") }
+      guard record.wasMerged || record.hasDrained else { continue }
+
+      result.facts.mergedSteps.append(record.wasMerged ? name : "\(name) (late request)")
       // The search has not counted these steps, but the report must not say that the action was never enabled.
       result.actions[index].coverage.enabled = max(1, result.actions[index].coverage.enabled)
       result.actions[index].coverage.taken = max(1, result.actions[index].coverage.taken)

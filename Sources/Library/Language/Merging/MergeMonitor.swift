@@ -14,6 +14,8 @@ struct Objections {
     case constraint
     /// The specification has made a new query about its processes, such as `isAt` with another name.
     case observation
+    /// A choice that has priority is not private in some state.
+    case choice
   }
 
   private let flags: UnsafeMutablePointer<Bool> = .copying(Kind.allCases.map { _ in false })
@@ -87,15 +89,17 @@ final class MergeMonitor {
   /// Whether the specification has asked a question about its processes that the rules do not know.
   var hasNewObservations: Bool { versions.contains { $0.current.pointee != $0.assumed } }
 
-  func check(_ state: UnsafeRawPointer) {
+  /// - Returns: Whether the state is within the state constraint, so that its steps matter.
+  func check(_ state: UnsafeRawPointer) -> Bool {
     if hasNewObservations { objections.raise(.observation) }
     for mark in marks where state.load(fromByteOffset: mark.offset, as: UInt8.self) & mark.mask != mark.value {
       objections.raise(.replacement)
     }
 
-    guard constraint.holds(state) else { return }
+    guard constraint.holds(state) else { return false }
     for property in stepProperties where !property.holds(state, state.word) { objections.raise(.stuttering) }
     if hasOnlyOptionalSteps(state) && !mayStop.holds(state) { objections.raise(.deadlock) }
+    return true
   }
 
   /// Whether the state has steps, and all of them are optional. The search itself checks a state without steps.

@@ -18,6 +18,8 @@ struct MergeRules {
     var keepsOrder: Bool { service.transports.contains(where: \.isFIFO) }
     var duplicates: Bool { service.transports.contains(where: \.duplicates) }
     var hasLateRequests: Bool { service.hasLateRequests || duplicates }
+    /// The marks that a request needs to be served early. On an open FIFO connection, any request can block others.
+    var drainableMarks: UInt8 { RequestList.lateMark | (keepsOrder ? RequestList.endMark : 0) }
   }
 
   let programs: ProgramLowering
@@ -92,7 +94,7 @@ struct MergeRules {
         requests: channel.requests, replies: channel.replies, callers: .init(lasting: callers),
         loss: channel.service.transports.contains(where: \.loses) ? loss : nil, isCovered: isCovered(channel),
         outsideMessages: bits(outside: [requests, channel.replies.first..<channel.replies.transport]),
-        outsideOptions: bits(outside: [requests, faultCounts]),
+        outsideOptions: bits(outside: [requests, faultCounts]), outsideRequests: bits(outside: [requests]),
         significantBits: system.renumber == nil ? nil : bits(outside: []))
     }
   }
@@ -196,16 +198,48 @@ struct MergeRules {
 
   private func merged(_ step: ProgramStep, action number: Int, probe: PrivacyProbe?) -> MergedStep {
     let index = actions(of: step)[number]
-    var expand = Closure(of: system.actions[index].expand)
-    // This avoids `??`, which would wrap the function in a thunk that nothing keeps alive.
-    if let unnumbered = system.actions[index].unnumbered { expand = Closure(of: unnumbered) }
-    return MergedStep(action: index, expand: expand, probe: probe?.code, table: step.table, waits: waits(of: step))
+    return MergedStep(
+      action: index, expand: unnumbered(index), probe: probe?.code, table: step.table, waits: waits(of: step))
   }
 
-  private func actions(of step: ProgramStep) -> [Int] { programs.actionsOfSteps[ObjectIdentifier(step), default: []] }
+  /// An action without the renumbering of counters.
+  func unnumbered(_ action: Int) -> Closure {
+    // This avoids `??`, which would wrap the function in a thunk that nothing keeps alive.
+    if let unnumbered = system.actions[action].unnumbered { return Closure(of: unnumbered) }
+    return Closure(of: system.actions[action].expand)
+  }
+
+  func actions(of step: ProgramStep) -> [Int] { programs.actionsOfSteps[ObjectIdentifier(step), default: []] }
 
   private func waits(of step: ProgramStep) -> Range<Int> {
     guard let call = step.call else { return 0..<0 }
     return step.table.pointee.other.target..<step.table.pointee.other.target + call.policy.waits
+  }
+
+  // MARK: Choices
+
+  /// The choices that may get priority over all other steps.
+  var choices: [ChoicePriority.Choice] {
+    guard settings.merges && settings.prefersChoices else { return [] }
+
+    let threads = programs.roles.flatMap { role in role.threads.map { (role: role, thread: $0) } }
+    return threads.enumerated().flatMap { index, own -> [ChoicePriority.Choice] in
+      // A merged `Reply` relies on the caller's timeout in the state before it, which a priority would disable.
+      guard !own.thread.isHandler, !endsLongChain(own.thread) else { return [] }
+
+      let steps = own.thread.graph.steps.filter { $0.isAlternative || $0.step.choiceProbe != nil }.map(\.step)
+      return steps.map(\.table.pointee.line).withoutRepetitions.compactMap { line in
+        let all = steps.filter { $0.table.pointee.line == line }
+        let branches = all.compactMap { branch($0, in: own.role) }
+        guard branches.count == all.count else { return nil }
+        return ChoicePriority.Choice(thread: index, line: Int(line), branches: .init(lasting: branches))
+      }
+    }
+  }
+
+  private func branch(_ step: ProgramStep, in role: LoweredRole) -> ChoicePriority.Branch? {
+    let first = step.choiceProbe.map { merged(step, action: 0, probe: $0) } ?? firstStep(of: step, in: role)
+    guard let first, first.probe != nil, step.actions[0].fault == nil else { return nil }
+    return ChoicePriority.Branch(step: first, instanceCount: system.actions[first.action].instanceCount)
   }
 }

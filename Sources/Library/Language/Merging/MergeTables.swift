@@ -83,9 +83,11 @@ struct MergedService {
   let loss: Closure?
   /// Whether a state with more late requests of this service covers one with fewer.
   let isCovered: Bool
-  /// The significant bits of a state outside the messages, and those outside the requests and the fault counts.
+  /// The significant bits of a state outside the messages, outside the requests and the fault counts, and outside the
+  /// requests alone.
   let outsideMessages: UnsafeBufferPointer<UInt64>
   let outsideOptions: UnsafeBufferPointer<UInt64>
+  let outsideRequests: UnsafeBufferPointer<UInt64>
   /// The significant bits of a state. Nil if the state has no counters, so that no step renumbers a message.
   let significantBits: UnsafeBufferPointer<UInt64>?
 
@@ -101,6 +103,11 @@ struct MergedService {
   func isWasted(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {
     isCovered && awaitedCount(in: before) == awaitedCount(in: after) && agree(before, after, in: outsideOptions)
       && keepsRequests(from: before, to: after)
+  }
+
+  /// Whether a step has changed nothing but the requests. The counters of `after` must not have been renumbered.
+  func changesOnlyRequests(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {
+    agree(before, after, in: outsideRequests)
   }
 
   private func keepsRequests(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {

@@ -10,7 +10,7 @@ final class PrivacyProbe {
   struct Arguments {
     @usableFromInline var forbiddenState: UnsafeMutableRawPointer
     @usableFromInline var me: UnsafeMutableRawPointer
-    /// The reply that the step receives, or else room for the results of its closures.
+    /// The reply that the step receives, the index of the element that it chooses, or room for the results of its closures.
     @usableFromInline var value: UnsafeMutableRawPointer
 
     // The real state. Only `Me.loader` reads this field and those below.
@@ -49,6 +49,15 @@ struct ProbeFrame<State: ~Copyable, Process> {
   @inlinable @inline(__always)
   func evaluate<Result>(_ closure: (borrowing State, Process) -> Result) -> Result {
     closure(state.pointee, me.pointee)
+  }
+
+  /// The index of the element that a `Line` with a parameter chooses.
+  @inlinable @inline(__always)
+  var element: Int { value.load(as: Int.self) }
+
+  @inlinable @inline(__always)
+  func allows<Choice>(_ choice: Choice, _ isEnabled: (borrowing State, Process, Choice) -> Bool) -> Bool {
+    isEnabled(state.pointee, me.pointee, choice)
   }
 
   /// Stores a result, so that the optimiser keeps the reads that it depends on. There is room for a state and 32 bytes.

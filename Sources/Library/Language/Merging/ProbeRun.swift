@@ -5,7 +5,9 @@ import DistCheckKernel
 struct ProbeRun {
   enum Outcome {
     case isPrivate
-    /// A condition is false, or the step uses a local that other threads can use too.
+    /// A guard or an assertion is false, whatever the other threads do.
+    case isFalse
+    /// The step fails, or uses a local that other threads can use too.
     case isRefused
     /// The closures have caused a signal, usually by using the shared state.
     case hasTrapped
@@ -24,7 +26,7 @@ struct ProbeRun {
     let kind = withUnsafeMutablePointer(to: &self) { run in
       ce_guard({ $0!.assumingMemoryBound(to: ProbeRun.self).pointee.evaluate() }, run, &fault, false)
     }
-    if kind == CE_OK { return hasPassed ? .isPrivate : .isRefused }
+    if kind == CE_OK { return hasPassed ? .isPrivate : .isFalse }
 
     // A failure marks the thread as having left the specification's code, but the caller's evaluation goes on.
     ce_enter()

@@ -23,8 +23,19 @@ final class StepMerger {
     var wasTried: Bool = false
     var wasPrivate: Bool = false
     var wasMerged: Bool = false
+    /// Whether the action has served a request of the `RequestDrain`.
+    var hasDrained: Bool = false
     var hasTrapped: Bool = false
     var isExcluded: Bool = false
+  }
+
+  /// What one branch of a choice does in a state.
+  enum BranchOutcome {
+    /// The branch is private. With the private steps after it, it takes the thread to this line.
+    case leads(to: Int)
+    /// The guard is false, and no other thread can change that.
+    case staysDisabled
+    case isObservable
   }
 
   /// The state that is being extended, with scratch memory.
@@ -47,7 +58,9 @@ final class StepMerger {
   let stateSize: Int
   /// Whether a merged step may add to `earlierClasses`. During a search, all states have to be checked for the same lines.
   @exclusivity(unchecked) var isLearning: Bool = true
-  private let services: UnsafeBufferPointer<MergedService>
+  /// The late requests to serve at once. They are chosen after the walks, and before the search.
+  @exclusivity(unchecked) var drained: UnsafeBufferPointer<RequestDrain.Entry> = .init(start: nil, count: 0)
+  let services: UnsafeBufferPointer<MergedService>
   private let stepProperties: UnsafeBufferPointer<Closure>
   private let constraint: Closure
   private let counters: UnsafePointer<Normalizer>?
@@ -120,7 +133,7 @@ final class StepMerger {
 
     let mover = mover(from: source, to: state, by: origin)
     let reply = service?.pointee.replies.added(from: source, to: state)
-    guard mover != nil || reply != nil else { return }
+    guard mover != nil || reply != nil || !drained.isEmpty else { return }
 
     working(on: state, choices) { work in
       if let service, let reply {
@@ -128,13 +141,15 @@ final class StepMerger {
         deliver(reply, of: service, canBeOmitted: canBeOmitted, &work)
       }
 
-      guard let mover else { return }
       for index in threads.indices where threads[index].role == origin.role {
+        guard let mover else { break }
         let thread = threads.baseAddress! + index
         if thread.pointee.line(of: mover, in: source) != thread.pointee.line(of: mover, in: state) {
           run(thread, mover, &work)
         }
       }
+
+      for entry in drained { drain(entry, &work) }
     }
   }
 
@@ -241,14 +256,8 @@ final class StepMerger {
     packing.clearUnusedPayloads(work.next.assumingMemoryBound(to: UInt64.self))
     guard thread.pointee.looksSame(process, work.state, work.next) else { return false }
 
-    if let probe = step.probe {
-      let arguments = PrivacyProbe.Arguments(
-        forbiddenState: forbiddenState, me: work.me, value: value, state: work.state, process: process,
-        step: step.table,
-        ownLocals: thread.pointee.ownLocals)
-      let isWaiting = step.waits.contains(thread.pointee.line(of: process, in: work.next))
-      var run = ProbeRun(probe: probe, thread: thread, leavesStatement: !isWaiting, arguments: arguments)
-      let outcome = run.outcome()
+    let isWaiting = step.waits.contains(thread.pointee.line(of: process, in: work.next))
+    if let outcome = probe(step, thread, process, value: value, leavesStatement: !isWaiting, work) {
       if outcome == .hasTrapped { record.pointee.hasTrapped = true }
       guard outcome == .isPrivate else { return false }
     }
@@ -263,6 +272,20 @@ final class StepMerger {
     return true
   }
 
+  /// Returns nil if the step runs no closure.
+  private func probe(
+    _ step: MergedStep, _ thread: UnsafePointer<MergedThread>, _ process: Int, value: UnsafeMutableRawPointer,
+    leavesStatement: Bool, _ work: Work
+  ) -> ProbeRun.Outcome? {
+    guard let probe = step.probe else { return nil }
+
+    let arguments = PrivacyProbe.Arguments(
+      forbiddenState: forbiddenState, me: work.me, value: value, state: work.state, process: process,
+      step: step.table, ownLocals: thread.pointee.ownLocals)
+    var run = ProbeRun(probe: probe, thread: thread, leavesStatement: leavesStatement, arguments: arguments)
+    return run.outcome()
+  }
+
   /// `makeLargest()` depends on all other counters, although it does not read them.
   private func hasFreshCounter(_ state: UnsafeRawPointer) -> Bool {
     guard let counters else { return false }
@@ -273,9 +296,79 @@ final class StepMerger {
   }
 
   private func commit(_ step: MergedStep, _ ordinal: Int, _ work: inout Work) {
+    advance(by: Path.Choice(action: step.action, ordinal: ordinal), &work)
+    if !records[step.action].wasMerged { records[step.action].wasMerged = true }
+  }
+
+  private func advance(by choice: Path.Choice, _ work: inout Work) {
     work.state.copyMemory(from: work.next, byteCount: stateSize)
     work.stepCount += 1
-    work.choices?.pointee.append(Path.Choice(action: step.action, ordinal: ordinal))
-    if !records[step.action].wasMerged { records[step.action].wasMerged = true }
+    work.choices?.pointee.append(choice)
+  }
+
+  // MARK: Choices
+
+  /// Tries one branch of a choice on a copy of the state.
+  func outcome(
+    of step: MergedStep, element: Int, _ thread: UnsafePointer<MergedThread>, _ process: Int, in state: UnsafeRawPointer
+  ) -> BranchOutcome {
+    let ordinal = element * thread.pointee.processCount + process
+    var outcome = BranchOutcome.isObservable
+
+    withScratch(stateSize) { copy in
+      copy.copyMemory(from: state, byteCount: stateSize)
+      working(on: copy, nil) { work in
+        work.value.storeBytes(of: element, as: Int.self)
+        if step.expand.firstEnabled(in: state, from: ordinal) != ordinal {
+          let result = probe(step, thread, process, value: work.value, leavesStatement: false, work)
+          if result == .isFalse { outcome = .staysDisabled }
+        } else if attempt(step, ordinal, thread, process, value: work.value, work) {
+          advance(by: Path.Choice(action: step.action, ordinal: ordinal), &work)
+          run(thread, process, &work)
+          outcome = .leads(to: thread.pointee.line(of: process, in: copy))
+        }
+      }
+    }
+    return outcome
+  }
+
+  // MARK: Late requests
+
+  /// Serves the matching late requests, as far as some server can take them now.
+  private func drain(_ entry: RequestDrain.Entry, _ work: inout Work) {
+    let list = entry.service.requests
+    var index = 0
+    while index < list.count(in: work.state) {
+      guard entry.matches(list.request(index, in: work.state)), let choice = serve(index, entry, work) else {
+        index += 1
+        continue
+      }
+
+      advance(by: choice, &work)
+      if !records[choice.action].hasDrained { records[choice.action].hasDrained = true }
+      // The request before this one may have become the last on its connection.
+      index = max(0, index - 1)
+    }
+  }
+
+  /// Finds a step that only removes the request at an index, and writes its successor to `work.next`.
+  private func serve(_ index: Int, _ entry: RequestDrain.Entry, _ work: Work) -> Path.Choice? {
+    let list = entry.service.requests
+    for server in entry.servers {
+      var ordinal = server.expand.firstEnabled(in: work.state, from: 0)
+      while ordinal >= 0 {
+        if server.messageOffset(work.state, ordinal) == list.first + index * list.stride,
+          server.expand.take(ordinal, from: work.state, into: work.next, stride: stateSize),
+          list.count(in: work.next) < list.count(in: work.state)
+        {
+          packing.clearUnusedPayloads(work.next.assumingMemoryBound(to: UInt64.self))
+          if entry.service.changesOnlyRequests(from: work.state, to: work.next) {
+            return Path.Choice(action: server.action, ordinal: ordinal)
+          }
+        }
+        ordinal = server.expand.firstEnabled(in: work.state, from: ordinal + 1)
+      }
+    }
+    return nil
   }
 }

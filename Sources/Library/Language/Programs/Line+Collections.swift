@@ -51,5 +51,16 @@ public func Line<State, Identity, Locals, Elements: Sequence>(
       me.go(step.pointee.next, in: s, from: old, step)
     })
 
-  return Statement(.step(ProgramStep(name, file, line, step, [action])))
+  let statement = ProgramStep(name, file, line, step, [action])
+  statement.choiceProbe = PrivacyProbe { address in
+    let frame = ProbeFrame<State, Process>(address)
+    let all = sortedByContent(choices(in: frame.evaluate(elements)))
+    guard frame.element < all.count else { return false }
+
+    let choice = all[frame.element]
+    guard frame.allows(choice, isEnabled) else { return false }
+    effect(&frame.state.pointee, &frame.me.pointee, choice)
+    return true
+  }
+  return Statement(.step(statement))
 }

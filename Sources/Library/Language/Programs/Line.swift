@@ -74,7 +74,17 @@ public func Line<State, Identity, Locals, Choice: Finite>(
       })
   }
 
-  return Statement(.step(ProgramStep(name, file, line, step, [action])))
+  let statement = ProgramStep(name, file, line, step, [action])
+  statement.choiceProbe = PrivacyProbe { address in
+    let frame = ProbeFrame<State, Process>(address)
+    guard frame.element < Choice.count else { return false }
+
+    let choice = Choice(uncheckedOrdinal: frame.element)
+    guard frame.allows(choice, isEnabled) else { return false }
+    effect(&frame.state.pointee, &frame.me.pointee, choice)
+    return true
+  }
+  return Statement(.step(statement))
 }
 
 /// A line that waits until a condition is true, and changes nothing.

@@ -220,6 +220,8 @@ final class ProgramStep {
   @usableFromInline var flaw: String?
   /// The probes of the first actions. An action without a probe is never merged.
   var probes: [PrivacyProbe] = []
+  /// For a `Line` with a parameter, the probe of one of its elements.
+  @usableFromInline var choiceProbe: PrivacyProbe?
   /// For a `CallAll`, whether the order of its replies makes no difference, and whether it waits for all of them.
   @usableFromInline var ignoresOrder: Bool = false
   @usableFromInline var awaitsAll: Bool = false

@@ -1,0 +1,68 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Recognises programs in which reducing calls saves too few states to make up for the loss of the transition cache.
+///
+/// Most states of such a program lie inside quorum calls whose replies cannot be merged. The estimate uses walks with fixed
+/// seeds and no clock, and never affects a verdict. In doubt it keeps the reduction, which costs a small factor at worst.
+struct GainEstimate {
+  /// The reduction should at least halve the number of states.
+  private static let leastGain: Double = 2
+
+  let rules: MergeRules
+  let merger: StepMerger
+  let origins: [StepMerger.Origin]
+
+  /// The name of a quorum call that prevents a gain, or nil if the reduction may pay.
+  func obstacle() -> String? {
+    let calls = rules.channels.flatMap(\.service.calls)
+    let quorums = calls.filter { $0.call?.isToAll == true && !$0.ignoresOrder }
+    guard !quorums.isEmpty, !rules.channels.contains(where: \.duplicates), let counts = unlessFailing(countSteps)
+    else { return nil }
+
+    // A merged reply removes a factor for each request in flight, which the share of merged steps does not show.
+    guard calls.allSatisfy({ counts.merged[rules.actions(of: $0)[1]] == 0 }) else { return nil }
+
+    // Each process that skips a share of its steps also skips that share of its local states.
+    let factor = 1 + Double(counts.merged.reduce(0, +)) / Double(max(1, counts.separate.reduce(0, +)))
+    var gain: Double = 1
+    for role in rules.programs.roles {
+      let merges = origins.indices.contains { origins[$0].role == role.table.pointee.number && counts.merged[$0] > 0 }
+      for _ in 0..<role.declaration.count where merges { gain *= factor }
+    }
+    return gain < Self.leastGain ? quorums.first { counts.separate[rules.actions(of: $0)[1]] > 0 }?.name : nil
+  }
+
+  /// How often some walks take each action. Nil if they meet a crash or a timeout, after which covering can save much.
+  private func countSteps() -> (separate: [Int], merged: [Int])? {
+    let system = rules.system
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
+    var separate = system.actions.map { _ in 0 }
+    var merged = separate
+
+    for seed in 0..<8 {
+      var random = RandomSource(seed: 0, walk: seed)
+      var choices: [Path.Choice] = []
+      var state = system.initialStates[random.below(system.initialStates.count)].changed { state in
+        evaluating { merger.extend(initial: state, noting: &choices) }
+      }
+
+      for _ in 0..<60 where evaluating({ system.isWithinConstraint(state) }) {
+        let steps = scan.steps(from: state)
+        let actions = steps.map { system.actions[$0.choice.action] }
+        if actions.contains(where: { $0.isCrash || $0.fault == .delay }) { return nil }
+        if steps.isEmpty { break }
+
+        let step = steps[random.below(steps.count)]
+        let next = step.target.changed { next in
+          evaluating { merger.extend(next, from: state, by: origins[step.choice.action], noting: &choices) }
+        }
+        if next != state { separate[step.choice.action] += 1 }
+        state = next
+      }
+      for choice in choices { merged[choice.action] += 1 }
+    }
+    return (separate, merged)
+  }
+}
