@@ -123,7 +123,13 @@ extension CallDesign {
     let options = dice.oneIn(2) ? .both : dice.pick(from: Options.allCases)
     let choice: Instruction = dice.oneIn(4) ? .either(dice.request()) : .choice(dice.effect(), options)
 
-    design.program = design.program.suffix(2)
+    // Two clients need a short program without faults, or the plain search has too many states.
+    if design.clients == 2 {
+      design.program = [.call(Request(callee: dice.pick(.put, .log)))]
+      design.budget = [.crash: 0]
+    } else if design.program.count > 2 {
+      design.program = [.call(dice.request()), .line(.writeShared)]
+    }
     design.program.insert(choice, at: dice.pick(0, 1))
     return design
   }

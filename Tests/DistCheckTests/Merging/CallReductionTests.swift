@@ -124,17 +124,17 @@ import Testing
   }
 
   @Test(arguments: ["(choice)", "(late request)"]) func randomProgramsAgree(using rule: String) throws {
-    let count = 8 * Scale.factor
+    let wanted = 3 * Scale.factor
     var uses = 0
 
-    for seed in 0..<count {
+    for seed in 0..<6 * wanted where uses < wanted {
       let design: CallDesign = rule == "(choice)" ? .choosing(seed: seed) : .abandoningReads(seed: seed)
       let comparison = try CallComparison(design, mostStates: 600)
       #expect(comparison.differences == [], "seed \(seed)")
       if comparison.reduced?.facts.mergedSteps.contains(where: { $0.hasSuffix(rule) }) == true { uses += 1 }
     }
 
-    #expect(4 * uses >= count, "only \(uses) of \(count) programs used the rule")
+    #expect(uses == wanted, "too few programs used the rule")
   }
 
   @Test func randomProgramsAgree() throws {

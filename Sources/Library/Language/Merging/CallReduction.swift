@@ -132,12 +132,12 @@ final class CallReduction: CallReducing {
     let preferred = attempt.priority.actions
     for (index, origin) in attempt.origins.enumerated() {
       let priority = preferred.isEmpty || preferred.contains(index) ? nil : attempt.priority
-      let expand = rules.system.actions[index].expand
+      let action = rules.unnumbered(index)
       reduced.actions[index].expand = { [merger = attempt.merger] state, buffer, first, limit in
         if priority?.isPending(in: state) == true { return -1 }
 
         var successor = buffer.pointee.next
-        let next = expand(state, buffer, first, limit)
+        let next = action.expand(state, buffer, first, limit)
         while successor < buffer.pointee.next {
           merger.extend(successor, from: state, by: origin)
           successor += buffer.pointee.stride

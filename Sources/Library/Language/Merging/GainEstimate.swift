@@ -20,11 +20,16 @@ struct GainEstimate {
     guard !quorums.isEmpty, !rules.channels.contains(where: \.duplicates), let counts = unlessFailing(countSteps)
     else { return nil }
 
-    // A merged reply removes a factor for each request in flight, which the share of merged steps does not show.
-    guard calls.allSatisfy({ counts.merged[rules.actions(of: $0)[1]] == 0 }) else { return nil }
+    // A quorum call has a state for each combination of its messages. Merging its sending saves only one of these states,
+    // whereas merging its replies saves a factor for each target.
+    var saved = counts.merged
+    for call in calls where call.call?.isToAll == true {
+      saved[rules.actions(of: call)[0]] = 0
+      saved[rules.actions(of: call)[1]] *= 2
+    }
 
     // Each process that skips a share of its steps also skips that share of its local states.
-    let factor = 1 + Double(counts.merged.reduce(0, +)) / Double(max(1, counts.separate.reduce(0, +)))
+    let factor = 1 + Double(saved.reduce(0, +)) / Double(max(1, counts.separate.reduce(0, +)))
     var gain: Double = 1
     for role in rules.programs.roles {
       let merges = origins.indices.contains { origins[$0].role == role.table.pointee.number && counts.merged[$0] > 0 }

@@ -84,7 +84,7 @@ extension Closure {
     }
   }
 
-  private func expand(
+  func expand(
     _ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int
   ) -> Int {
     Int(truncatingIfNeeded: call(state.word, UnsafeRawPointer(buffer).word, first.word, limit.word))

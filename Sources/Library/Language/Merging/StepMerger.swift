@@ -113,11 +113,13 @@ final class StepMerger {
     }
   }
 
-  /// Takes the private steps that have become possible in the step from `source` to `state`.
+  /// Takes the private steps that have become possible in the step from `source` to `state`. The counters of `state`
+  /// need not have been renumbered.
   func extend(
     _ state: UnsafeMutableRawPointer, from source: UnsafeRawPointer, by origin: Origin,
     noting choices: UnsafeMutablePointer<[Path.Choice]>? = nil
   ) {
+    counters?.pointee.renumberIfNeeded(state)
     packing.clearUnusedPayloads(state.assumingMemoryBound(to: UInt64.self))
     // Do not extend a step that violates a step property, so that the search can report it.
     for property in stepProperties where !property.holds(source, UnsafeRawPointer(state).word) { return }
@@ -177,7 +179,7 @@ final class StepMerger {
           // An action does not write the padding at the end of its successor.
           next.copyMemory(from: state, byteCount: stateSize)
           body(&work)
-          if work.stepCount > 0 { counters?.pointee.renumber(state) }
+          if work.stepCount > 0 { counters?.pointee.renumberIfNeeded(state) }
         }
       }
     }

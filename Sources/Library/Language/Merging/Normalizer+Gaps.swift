@@ -1,0 +1,21 @@
+extension Normalizer {
+  /// Has the same effect as `renumber`, but is much faster if the counters already are ranks, as they are after most steps.
+  ///
+  /// `renumber` itself cannot skip work, because proofs translate its code and need it to have few branches.
+  func renumberIfNeeded(_ state: UnsafeMutableRawPointer) {
+    if counters.contains(where: { Self.mayHaveGaps($0, in: state) }) { renumber(state) }
+  }
+
+  /// False only if the counters of one type use all values from 1 up to the largest of them.
+  private static func mayHaveGaps(_ sites: UnsafeBufferPointer<CounterSite>, in state: UnsafeRawPointer) -> Bool {
+    var values: UInt64 = 1
+    for site in sites {
+      // Finding out whether a site holds a counter is the costly part, and is needless for a known value.
+      let byte = UInt64(state.load(fromByteOffset: site.offset, as: UInt8.self))
+      guard values >> byte & 1 == 0, site.value(in: state) != 0 else { continue }
+      if byte >= 64 { return true }
+      values |= 1 << byte
+    }
+    return values & (values &+ 1) != 0
+  }
+}
