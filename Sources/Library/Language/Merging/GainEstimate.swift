@@ -32,7 +32,7 @@ struct GainEstimate {
     let factor = 1 + Double(saved.reduce(0, +)) / Double(max(1, counts.separate.reduce(0, +)))
     var gain: Double = 1
     for role in rules.programs.roles {
-      let merges = origins.indices.contains { origins[$0].role == role.table.pointee.number && counts.merged[$0] > 0 }
+      let merges = origins.indices.contains { origins[$0].role == role.table.pointee.number && saved[$0] > 0 }
       for _ in 0..<role.declaration.count where merges { gain *= factor }
     }
     return gain < Self.leastGain ? quorums.first { counts.separate[rules.actions(of: $0)[1]] > 0 }?.name : nil
