@@ -26,9 +26,11 @@ import Testing
     let confirmation = try #require(CoreConfirmation { false })
     let right = query.reduced(to: ["f0", "f2"])
     let wrong = query.reduced(to: ["f1", "f2"])
-    try #require(try confirmation.confirm([right], effort: 100) == [true])
+    try #require(try confirmation.confirm([right], foundBy: Attempt(effort: 100)) == [true])
 
-    let error = try #require(throws: SolverError.self) { try confirmation.confirm([right, wrong], effort: 100) }
+    let error = try #require(throws: SolverError.self) {
+      try confirmation.confirm([right, wrong], foundBy: Attempt(effort: 100))
+    }
     try #require(error.message.contains("contradicted itself"))
   }
 
@@ -46,7 +48,7 @@ import Testing
 
   @Test(.needs(.z3)) func noAnswerConfirmsNothing() throws {
     let confirmation = try #require(CoreConfirmation { true })
-    #expect(try confirmation.confirm([Self.query.reduced(to: ["f0", "f2"])], effort: 100) == [false])
+    #expect(try confirmation.confirm([Self.query.reduced(to: ["f0", "f2"])], foundBy: Attempt(effort: 100)) == [false])
   }
 
   @Test func aCounterexampleKeepsOnlyTheElementsThatItNeeds() throws {
@@ -57,11 +59,11 @@ import Testing
     let step = Transition(unknowns: Unknowns(), isTaken: .yes, next: state.mapped { _ in .no })
     let hasTwo = Term.number(2).isAtMost(try state["holders"].table.count())
 
-    let full = InductionCounterexample(hasTwo, at: ["nodes": 4]) { _ in 1 }
+    let full = InductionCounterexample(hasTwo, at: ["nodes": 4], Encoding()) { _ in 1 }
     let lines = try full?.lines(from: state, by: step, shape)
     #expect(lines == ["holders: [n2, n3] → []"])
 
-    let wrong = InductionCounterexample(hasTwo, at: ["nodes": 4]) { _ in 0 }
+    let wrong = InductionCounterexample(hasTwo, at: ["nodes": 4], Encoding()) { _ in 0 }
     #expect(wrong == nil)
   }
 

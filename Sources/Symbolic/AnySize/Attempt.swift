@@ -9,6 +9,8 @@ struct Attempt {
     case related
     /// The claim, and the lemmas that contain no counts.
     case uncounted
+    /// The claim, and the lemmas that are declared before it. Authors tend to write lemmas in the order of their argument.
+    case earlier
     case lemmas, lemmasAndProperties, all
   }
 
@@ -24,6 +26,8 @@ struct Attempt {
   /// keeps Z3's limits.
   var depth: Int?
 
+  /// Whether the attempt makes finitely many instances. Z3's resource count is then a good measure of its time.
+  var isBounded: Bool { depth != nil && !usesModels }
   var hasAllAxioms: Bool { style.extras.isSuperset(of: [.quorums, .smallCounts]) }
 
   /// The Z3 options for this attempt. Relevancy varies with the seed, because a few proofs need instances for
@@ -47,14 +51,21 @@ struct Attempt {
   /// The first attempts in a proof with written lemmas. Their depth is limited, so they make finitely many instances.
   static let forSteps: [Attempt] = [
     directed(.own, effort: 150, depth: 10), directed(.related, effort: 400, depth: 8),
-    directed(.lemmas, effort: 500, depth: 6),
+    directed(.lemmas, effort: 500, depth: 7),
   ]
 
   /// The attempts for each case of a step that has been split.
   static let forCases: [Attempt] = [
-    directed(.related, effort: 1000, depth: 8), directed(.uncounted, effort: 700, depth: 7),
-    directed(.lemmas, effort: 1500, depth: 7), directed(.lemmas, effort: 1500, depth: 4),
+    directed(.related, effort: 1000, depth: 8), directed(.uncounted, effort: 700, depth: 8),
+    directed(.earlier, effort: 1500, depth: 7), directed(.lemmas, effort: 1500, depth: 7),
     directed(.lemmas, effort: 700, depth: 10, exposesKeys: true),
+  ]
+
+  /// Further attempts for the cases of a step that has no small counterexample. The work that a hard case needs varies
+  /// several times over with the random seed, so a proof must not depend on one lucky attempt.
+  static let retries: [Attempt] = [
+    directed(.earlier, effort: 1500, depth: 8), directed(.earlier, effort: 3000, depth: 7),
+    directed(.lemmas, effort: 3000, depth: 8),
   ]
 
   /// The attempts that are made for many steps at once.

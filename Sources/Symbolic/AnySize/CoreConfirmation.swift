@@ -16,16 +16,25 @@ final class CoreConfirmation {
   }
 
   /// - Parameters:
-  ///   - effort: The budget with which the first answers were found.
-  ///   - options: The options with which the first answers were found. Other options are tried if these give no answer.
+  ///   - attempt: The attempt that found the first answers. Other options are tried if it now gives no answer.
+  ///   - seed: The random seed of that attempt.
   /// - Returns: For each query, whether Z3 has refuted it again. Without that, the first answer must not be used.
   /// - Throws: `SolverError` if a query turns out to be satisfiable.
-  func confirm(_ reduced: [Query], effort: Int, options: String = Solvers.defaults) throws -> [Bool] {
+  func confirm(_ reduced: [Query], foundBy attempt: Attempt, seed: Int = 0) throws -> [Bool] {
     var isConfirmed = reduced.map { _ in false }
+    let effort = max(500, 2 * attempt.effort)
 
-    for options in [options, Attempt(effort: 0).options(seed: 1), Attempt(effort: 0).options(seed: 3)] {
+    // A premise outside the core may have supplied a term for a trigger. Deriving that term takes more depth.
+    let deeper = (attempt.isBounded ? [0, 1, 2, 4, 8] : [0]).map { extra in
+      var next = attempt
+      next.effort = effort
+      next.depth = attempt.depth.map { $0 + extra }
+      return (next, seed + extra)
+    }
+
+    for (attempt, seed) in deeper + [(Attempt(effort: effort), 1), (Attempt(effort: effort), 3)] {
       let open = reduced.indices.filter { !isConfirmed[$0] }
-      let answers = try solvers.ask(open.map { reduced[$0].script }, effort: max(500, 2 * effort), options: options)
+      let answers = try solvers.ask(open.map { reduced[$0].script }, attempt, seed: seed)
       guard !answers.contains(.possible) else {
         throw SolverError(
           "contradicted itself: it reported a query as unsatisfiable, and then its unsat core as satisfiable")

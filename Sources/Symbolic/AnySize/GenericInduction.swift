@@ -35,7 +35,7 @@ package final class GenericInduction {
   /// waits longer after that.
   package struct Hesitation: Error {}
 
-  /// Signals that the caller should search for a violation before it calls `run` again. See ``searchTime``.
+  /// Signals that the caller should search for a violation before it calls `run` again. See ``requestsSearch``.
   package struct SearchRequest: Error {}
 
   fileprivate struct Argument {
@@ -66,10 +66,12 @@ package final class GenericInduction {
   /// The claim and the action that `run` has examined last.
   package private(set) var pending: Gap?
   /// If this is set, a proof with written lemmas throws one ``SearchRequest``: as soon as a step breaks a property or a
-  /// written lemma, or when a query that the quick attempts could not decide is still open after this time.
+  /// written lemma, or when a query that the quick attempts could not decide is still open after `workBeforeSearch`.
   ///
   /// Without the broken lemma, each lemma that depends on it fails in turn, which can take all the remaining time.
-  package var searchTime: ContinuousClock.Instant?
+  package var requestsSearch: Bool = false
+  /// An effort rather than a time, so that a busy machine pauses at the same query as an idle one.
+  private static let workBeforeSearch: Int = 20_000
   package var questions: Int { solvers.questions + confirmation.questions }
 
   /// Fails if Z3 is not available.
@@ -100,7 +102,7 @@ package final class GenericInduction {
     // The properties are already proved by then, so a search could not refute them.
     if allWritten {
       hasHesitated = true
-      searchTime = nil
+      requestsSearch = false
     }
 
     attempts: while true {
@@ -158,11 +160,12 @@ package final class GenericInduction {
 
   /// The fields of a state from which the action of a gap breaks its claim. Empty if no such state is known.
   package func counterexample(for gap: Gap) throws -> [String] {
-    guard let sizes = gap.sizes, gap.action != nil, let transition = gap.transition,
-      try solvers.ask(Encoding(at: sizes).script([gap.formula]), effort: 4000) == .possible
-    else { return [] }
+    guard let sizes = gap.sizes, gap.action != nil, let transition = gap.transition else { return [] }
 
-    let found = InductionCounterexample(gap.formula, at: sizes) { [solvers] in
+    let encoding = Encoding(at: sizes)
+    guard try solvers.ask(encoding.script([gap.formula]), effort: 4000) == .possible else { return [] }
+
+    let found = InductionCounterexample(gap.formula, at: sizes, encoding) { [solvers] in
       try? solvers.value(of: $0, completing: true)
     }
     return (try? found?.lines(from: system.state, by: transition, system.shape)) ?? []
@@ -264,11 +267,10 @@ package final class GenericInduction {
   private func arePossible(_ lists: [[Term]], _ attempt: Attempt) throws -> [Bool] {
     let asked = lists.indices.filter { !lists[$0].contains(.no) }
     let queries = asked.map { builder.query(lists[$0].last!, given: lists[$0].dropLast(), attempt.style) }
-    let options = attempt.options(seed: 0)
-    let answers = try solvers.ask(queries.map(\.script), effort: attempt.effort, options: options)
+    let answers = try solvers.ask(queries.map(\.script), attempt, seed: 0)
 
     var result = lists.map { !$0.contains(.no) }
-    for refutation in try confirmedRefutations(of: queries, answers, effort: attempt.effort, options: options) {
+    for refutation in try confirmedRefutations(of: queries, answers, attempt, seed: 0) {
       try validation.validate(refutation.reduced)
       result[asked[refutation.index]] = false
     }
@@ -276,13 +278,13 @@ package final class GenericInduction {
   }
 
   /// The queries that Z3 has refuted, and then refuted again after their reduction to the unsat core.
-  private func confirmedRefutations(of queries: [Query], _ answers: [Solvers.Answer], effort: Int, options: String)
+  private func confirmedRefutations(of queries: [Query], _ answers: [Solvers.Answer], _ attempt: Attempt, seed: Int)
     throws -> [Refutation]
   {
     let refutations = answers.enumerated().compactMap { index, answer in
       answer.core.map { Refutation(index: index, core: $0, reduced: queries[index].reduced(to: $0)) }
     }
-    let isConfirmed = try confirmation.confirm(refutations.map(\.reduced), effort: effort, options: options)
+    let isConfirmed = try confirmation.confirm(refutations.map(\.reduced), foundBy: attempt, seed: seed)
     return zip(refutations, isConfirmed).filter(\.1).map(\.0)
   }
 
@@ -335,10 +337,9 @@ package final class GenericInduction {
         obligation.weakened(obligation.step, for: attempt),
         given: premises.map { obligation.weakened($0, for: attempt) }, attempt.style)
     }
-    let options = attempt.options(seed: seed)
-    let answers = try solvers.ask(queries.map(\.script), effort: attempt.effort, options: options)
+    let answers = try solvers.ask(queries.map(\.script), attempt, seed: seed)
 
-    for refutation in try confirmedRefutations(of: queries, answers, effort: attempt.effort, options: options) {
+    for refutation in try confirmedRefutations(of: queries, answers, attempt, seed: seed) {
       let obligation = obligations[refutation.index]
       let core = refutation.core
       let used = premises[refutation.index].enumerated().filter { core.contains("f\($0.offset)") }.map(\.element)
@@ -367,7 +368,7 @@ package final class GenericInduction {
 
     if let claim = open.first?.gap.claim, isDirected(claim) {
       try makeAll(Attempt.forSteps, for: open + alternatives)
-      if !isDone { try tryParts(of: open + alternatives) }
+      if !isDone { try tryParts(of: open, or: alternative) }
       open.removeAll { argument(for: $0) != nil }
     }
 
@@ -384,15 +385,20 @@ package final class GenericInduction {
   // MARK: Case splits
 
   /// Splits each obligation by the conjuncts of its claim, and tries to exclude every case.
-  private func tryParts(of obligations: [Obligation]) throws {
-    let cases = obligations.map { $0.violation.parts.map($0.restricted) }
-    try tryCases(cases.flatMap { $0 })
-    for (obligation, cases) in zip(obligations, cases) { combine(cases, into: obligation) }
-  }
+  ///
+  /// - Parameter alternative: An obligation whose proof makes the others unnecessary.
+  private func tryParts(
+    of obligations: [Obligation], or alternative: Obligation? = nil, with attempts: [Attempt] = Attempt.forCases
+  ) throws {
+    let all = obligations + (alternative.map { [$0] } ?? [])
+    let cases = all.map { $0.violation.parts.map($0.restricted) }
 
-  private func tryCases(_ cases: [Obligation]) throws {
-    for (seed, attempt) in Attempt.forCases.enumerated() {
-      try make(attempt, seed: seed, for: cases.filter { argument(for: $0) == nil })
+    for (seed, attempt) in attempts.enumerated() {
+      try make(attempt, seed: seed, for: cases.joined().filter { argument(for: $0) == nil })
+      for (obligation, cases) in zip(all, cases) where argument(for: obligation) == nil {
+        combine(cases, into: obligation)
+      }
+      if alternative.flatMap(argument) != nil || obligations.allSatisfy({ argument(for: $0) != nil }) { return }
     }
   }
 
@@ -429,9 +435,10 @@ package final class GenericInduction {
   // MARK: Slow attempts
 
   private func requestSearchIfDue(for gap: Gap) throws {
-    guard let time = searchTime, isDirected(gap.claim), !isStopped(), gap.sizes != nil || .now > time else { return }
+    let isDue = gap.sizes != nil || solvers.work > Self.workBeforeSearch
+    guard requestsSearch, isDue, isDirected(gap.claim), !isStopped() else { return }
 
-    searchTime = nil
+    requestsSearch = false
     pending = gap
     throw SearchRequest()
   }
@@ -447,6 +454,9 @@ package final class GenericInduction {
     try requestSearchIfDue(for: gap)
 
     if gap.sizes == nil, isDirected(gap.claim), isPatient() {
+      try tryParts(of: [obligation], with: Attempt.retries)
+      if let found = argument(for: obligation) { return found }
+
       guard let open = try undecidedBranch(of: obligation) else { return argument(for: obligation) }
       gap.branch = open.path
       pending = gap

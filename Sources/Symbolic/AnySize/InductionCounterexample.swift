@@ -5,15 +5,18 @@ struct InductionCounterexample {
 
   /// Reads a solver's model of a formula, and removes the messages and set elements that the formula does not need.
   ///
-  /// - Parameter value: The model's value of an SMT-LIB expression.
+  /// - Parameters:
+  ///   - encoding: The encoding of the query that the solver has answered.
+  ///   - value: The model's value of an SMT-LIB expression.
   /// - Returns: Nil if the formula turns out not to be true of these values.
-  init?(_ formula: Term, at sizes: Sizes, value: @escaping (String) -> Int?) {
-    let encoding = Encoding(at: sizes)
+  init?(_ formula: Term, at sizes: Sizes, _ encoding: Encoding, value: @escaping (String) -> Int?) {
     let structure = Structure(sizes)
     self.structure = structure
     self.formula = formula
 
-    for variable in formula.free { structure.variables[variable] = value(encoding.text(variable)) ?? 0 }
+    for variable in formula.free.sorted(by: { $0.number < $1.number }) {
+      structure.variables[variable] = value(encoding.text(variable)) ?? 0
+    }
     structure.draw = { symbol, keys in value(encoding.text(of: symbol, at: keys)) ?? 0 }
     guard structure.holds(formula) else { return nil }
 

@@ -22,6 +22,7 @@ struct Obligation {
   /// - Parameter fields: Returns the fields of the state that a formula reads.
   func premises(for attempt: Attempt, fields: (Term) -> Set<Symbol>) -> [Term] {
     lazy var read = fields(step).union(fields(gap.claim.before ?? .yes))
+    lazy var earlier = Set(premises.prefix { gap.claim.kind == .property || $0 != gap.claim.before })
 
     return premises.filter { premise in
       if premise == gap.claim.before { return true }
@@ -30,6 +31,7 @@ struct Obligation {
       case .own: false
       case .related: isLemma && fields(premise).isSubset(of: read)
       case .uncounted: isLemma && !premise.hasCounts
+      case .earlier: isLemma && earlier.contains(premise)
       case .lemmas: isLemma
       case .lemmasAndProperties, .all: true
       }

@@ -1,6 +1,7 @@
 /// Builds the queries of a proof, and caches the work that they share.
 final class QueryBuilder {
   private var encodings: [Encoding.Style: [[Term]: Encoding]] = [:]
+  private let cache: EncodingCache = EncodingCache()
   private var knownFields: [Term: Set<Symbol>] = [:]
 
   /// Inference tries many sets of premises, so the cache is emptied when a style has this many.
@@ -10,7 +11,7 @@ final class QueryBuilder {
     if let known = encodings[style]?[premises] { return Query(last, after: known) }
     if encodings[style]?.count == Self.maxEncodings { encodings[style] = nil }
 
-    let encoding = Encoding(style)
+    let encoding = Encoding(style, cache: cache)
     encoding.add(premises)
     encodings[style, default: [:]][premises] = encoding
     return Query(last, after: encoding)

@@ -3,7 +3,10 @@ import DistCheckRuntime
 import DistCheckSystem
 import Synchronization
 
-/// A pool of Z3 instances, one for each core.
+/// A pool of Z3 instances.
+///
+/// An instance's earlier queries influence its search, even after `(reset)`. So the instance that gets a query depends
+/// only on the query's position in its batch, and never on timing or on the number of cores.
 final class Solvers {
   enum Answer: Equatable {
     /// The query is unsatisfiable. `core` names the assertions that contradict each other.
@@ -13,8 +16,26 @@ final class Solvers {
     var core: [Substring]? { if case .impossible(let core) = self { core } else { nil } }
   }
 
+  /// The options and limits that the queries of a batch share.
+  private struct Settings {
+    /// The budget of each query, roughly in milliseconds.
+    var effort: Int
+    var options: String
+    var isBounded: Bool = false
+
+    /// The limit that stops work which Z3 does not count. Bounded attempts do little such work, so their limit is far
+    /// beyond anything that a slow or busy machine needs.
+    var processorTime: Duration { isBounded ? .milliseconds(20 * effort) + .seconds(20) : .milliseconds(4 * effort) }
+  }
+
+  private static let instancesPerBatch: Int = 4
+  private static let resourcesPerEffort: Int = 1500
+
   private var solvers: [Z3]
-  private let pool: WorkerPool = WorkerPool(count: min(16, DistCheckSystem.Machine.processors))
+  /// Bounded attempts have their own instances, because a timeout leaves an instance in an unpredictable state.
+  private var boundedSolvers: [Z3] = []
+  private let pool: WorkerPool
+  private let resources: Atomic<Int> = Atomic(0)
   private let isStopped: () -> Bool
   private(set) var questions: Int = 0
   /// The latest estimate of ``TimeLimit/slowdown``.
@@ -26,33 +47,48 @@ final class Solvers {
   static let defaults: String = Attempt(effort: 0).options(seed: 0)
 
   /// Fails if Z3 is not available.
-  init?(isStopped: @escaping () -> Bool) {
+  init?(threads: Int = DistCheckSystem.Machine.processors, isStopped: @escaping () -> Bool) {
     guard let first = Z3(isStopped: isStopped) else { return nil }
     solvers = [first]
+    pool = WorkerPool(count: min(Self.instancesPerBatch, threads))
     self.isStopped = isStopped
   }
 
-  /// - Parameter effort: The budget of each script, roughly in milliseconds. Z3 counts its own steps, so that a busy
-  ///   machine finds the same proof as an idle one. A limit on processor time stops work that Z3 does not count.
-  func ask(_ scripts: [String], effort: Int, options: String = defaults) throws -> [Answer] {
-    guard scripts.count > 1 else { return try scripts.map { try ask($0, effort: effort, options: options) } }
-    while solvers.count < min(pool.count, scripts.count), let more = Z3(isStopped: isStopped) { solvers.append(more) }
+  /// The effort that all queries have used, by Z3's resource count.
+  var work: Int { resources.load(ordering: .relaxed) / Self.resourcesPerEffort }
+
+  func ask(_ scripts: [String], _ attempt: Attempt, seed: Int) throws -> [Answer] {
+    let settings = Settings(effort: attempt.effort, options: attempt.options(seed: seed), isBounded: attempt.isBounded)
+    let count = min(Self.instancesPerBatch, scripts.count)
+    let instances = attempt.isBounded ? grow(&boundedSolvers, to: count) : grow(&solvers, to: count)
     questions += scripts.count
-    // Each solver gets a fixed share of the scripts, since its earlier queries influence its search.
-    let shares = pool.map { worker in
-      scripts.indices.filter { $0 % solvers.count == worker }.map { index in
-        Result { try answer(scripts[index], by: solvers[worker], effort: effort, options: options) }
+
+    let next = Atomic(0)
+    let shares = pool.map { _ in
+      var share: [(index: Int, answer: Result<Answer, any Error>)] = []
+      while case let instance = next.add(1, ordering: .relaxed).oldValue, instance < count {
+        for index in stride(from: instance, to: scripts.count, by: count) {
+          share.append((index, Result { try answer(scripts[index], by: instances[instance], settings) }))
+        }
       }
+      return share
     }
-    return try scripts.indices.map { try shares[$0 % solvers.count][$0 / solvers.count].get() }
+    return try shares.joined().sorted { $0.index < $1.index }.map { try $0.answer.get() }
   }
 
   func ask(_ script: String, effort: Int, options: String = defaults) throws -> Answer {
     questions += 1
-    return try answer(script, by: solvers[0], effort: effort, options: options)
+    return try answer(script, by: solvers[0], Settings(effort: effort, options: options))
   }
 
-  /// The value of an expression in the solver's model, after a single script was found to be satisfiable.
+  private func grow(_ instances: inout [Z3], to count: Int) -> [Z3] {
+    // The initialiser has shown that Z3 is available.
+    while instances.count < count { instances.append(Z3(isStopped: isStopped)!) }
+    return instances
+  }
+
+  /// The value of an expression in the solver's model, after a single script of an unbounded attempt was
+  /// found to be satisfiable.
   func value(of expression: String, completing: Bool = false) throws -> Int? {
     let text = try words("(eval \(expression) :completion \(completing))", of: solvers[0]).joined()
     return Bool(text).map { $0 ? 1 : 0 } ?? Int(text)
@@ -63,17 +99,21 @@ final class Solvers {
     try Self.lock.withLock { _ in try solver.setOptions(options) }
   }
 
+  private func resourceCount(of solver: Z3) -> Int {
+    Int(solver.evaluate("(get-info :rlimit)").filter(\.isNumber)) ?? 0
+  }
+
   private func words(_ command: String, of solver: Z3) throws -> [Substring] {
     guard try set(Self.unlimited, of: solver) else { return [] }
     return solver.evaluate(command).split { "() \n".contains($0) }
   }
 
-  private func answer(_ script: String, by solver: Z3, effort: Int, options: String) throws -> Answer {
-    var limit = TimeLimit(processorTime: .milliseconds(4 * effort), slowdown: slowdown.withLock { $0 })
+  private func answer(_ script: String, by solver: Z3, _ settings: Settings) throws -> Answer {
+    var limit = TimeLimit(processorTime: settings.processorTime, slowdown: slowdown.withLock { $0 })
     while true {
       let start = ContinuousClock.now
       let before = solver.processorTime
-      let answer = try answer(script, by: solver, effort: effort, timeout: limit.timeout, options: options)
+      let answer = try answer(script, by: solver, settings, timeout: limit.timeout)
 
       let wasCutShort = limit.adjust(elapsed: .now - start, used: solver.processorTime - before)
       slowdown.withLock { [limit] in $0 = limit.slowdown }
@@ -81,20 +121,26 @@ final class Solvers {
     }
   }
 
-  private func answer(_ script: String, by solver: Z3, effort: Int, timeout: Duration, options: String) throws -> Answer
-  {
+  private func answer(_ script: String, by solver: Z3, _ settings: Settings, timeout: Duration) throws -> Answer {
     guard !isStopped() else { return .unknown }
+
+    // `(reset)` creates the next search engine, which reads some options only at that moment.
+    guard try set(Self.unlimited + settings.options, of: solver) else { return .unknown }
     var errors = solver.evaluate("(reset)")
-    guard try set("\(Self.unlimited)(set-option :unsat_core true)\(options)", of: solver) else { return .unknown }
+    guard try set("\(Self.unlimited)(set-option :unsat_core true)", of: solver) else { return .unknown }
     errors += solver.evaluate(script)
     guard errors.isEmpty else {
       if isStopped() { return .unknown }
       throw Disagreement(subject: "Z3 rejected a query: \(errors[...].before("\n"))")
     }
 
-    let limits = "(set-option :timeout \(Int(timeout / .milliseconds(1))))(set-option :rlimit \(1500 * effort))"
+    let budget = Self.resourcesPerEffort * settings.effort
+    let limits = "(set-option :timeout \(Int(timeout / .milliseconds(1))))(set-option :rlimit \(budget))"
     guard try set(limits, of: solver) else { return .unknown }
+
+    let before = resourceCount(of: solver)
     let answer = solver.evaluate("(check-sat)")
+    resources.add(max(0, resourceCount(of: solver) - before), ordering: .relaxed)
     guard answer == "unsat\n" else { return answer == "sat\n" ? .possible : .unknown }
 
     // A stopped solver gives no core. A missing core must not count as an empty core.

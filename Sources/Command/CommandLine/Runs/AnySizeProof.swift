@@ -172,8 +172,8 @@ final class AnySizeProof {
     if expectingViolation { try await searchLonger(at: system.start) }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
 
-    // No search checks such a model, so a failing proof may well be due to a real violation.
-    if chosen.model.isOnlyProved == true, !expectingViolation { induction.searchTime = start + (deadline - start) / 5 }
+    // No search checks an `onlyProved` model, so a failing proof may well be due to a real violation.
+    induction.requestsSearch = chosen.model.isOnlyProved == true && !expectingViolation
 
     var sizes = system.start
     var hasNewLemmas = false

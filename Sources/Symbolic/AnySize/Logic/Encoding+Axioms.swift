@@ -65,7 +65,7 @@ extension Encoding {
 
   /// Replaces the free parts of a binder by parameters.
   func abstracted(_ term: Term) -> (pattern: Term, parameters: [Term], arguments: [Term]) {
-    if let known = abstractions[term] { return known }
+    if let known = cache.abstractions[term] { return known }
 
     var arguments: [Term] = []
     var parameters: [Term] = []
@@ -78,7 +78,7 @@ extension Encoding {
       parameters.append(.make(.variable("p\(parameters.count)"), [], part.sort.bounds == nil ? part.sort : .integer))
       return parameters.last
     }
-    abstractions[term] = (pattern, parameters, arguments)
+    cache.abstractions[term] = (pattern, parameters, arguments)
     return (pattern, parameters, arguments)
   }
 

@@ -4,7 +4,7 @@ extension Encoding {
   /// The text of an existential quantifier. Nested quantifiers are merged, since Z3 finds no trigger for a variable
   /// that only an inner quantifier uses as a key.
   func existential(_ term: Term, within outer: [Term] = [], and tests: [Term] = []) -> String {
-    let (variable, body) = term.opened
+    let (variable, body) = cache.opened(term, beside: outer + tests)
     if case .set(let element) = variable.sort { quantifiedSets.insert(element) }
     return existential(outer + [variable], body, and: tests + [variable.sort.contains(variable)])
   }
@@ -62,6 +62,8 @@ extension Encoding {
 
   /// The reads of the state that can be part of a trigger for some of the variables.
   private func reads(of variables: [Term], in body: Term) -> [Term] {
+    if let known = cache.reads[variables + [body]] { return known }
+
     var reads: [Term] = []
     _ = body.first { term in
       if term.symbol != nil, term.isPlain, term.free.isSubset(of: body.free), !term.free.isDisjoint(with: variables) {
@@ -69,6 +71,7 @@ extension Encoding {
       }
       return false
     }
+    cache.reads[variables + [body]] = reads
     return reads
   }
 

@@ -67,7 +67,7 @@ extension Encoding {
     let set = Lifted(name: "large\(thresholds.count)", variables: parameters, pattern: pattern)
     thresholds.append(Threshold(set: set, least: least))
     declare(set.name, parameters, meaning: .make(.atMost, [least, pattern], .boolean))
-    let (element, body) = pattern.opened
+    let (element, body) = cache.opened(pattern)
     for (suffix, test) in [("in", body), ("out", !body)] {
       _ = define(parameters + [element], .boolean, text(element.sort.contains(element) & test), as: set.name + suffix)
     }

@@ -47,8 +47,9 @@ final class Encoding {
   private(set) var binders: [[Term]] = []
   var sorts: [Sort: String] = [:]
   private var texts: [Term: String] = [:]
+  private var variableCount: Int = 0
   var lifted: [Term: Lifted] = [:]
-  var abstractions: [Term: (pattern: Term, parameters: [Term], arguments: [Term])] = [:]
+  let cache: EncodingCache
   var counts: [Lifted] = []
   var thresholds: [Threshold] = []
   private var markedSorts: [Sort] = []
@@ -57,7 +58,8 @@ final class Encoding {
   var quantifiedSets: Set<Sort> = []
   var axioms: [Axiom: [String]] = [:]
 
-  init(at sizes: Sizes? = nil, _ style: Style = Style()) {
+  init(at sizes: Sizes? = nil, _ style: Style = Style(), cache: EncodingCache = EncodingCache()) {
+    self.cache = cache
     finite = sizes.map(Structure.init)
     self.style = style
   }
@@ -75,7 +77,8 @@ final class Encoding {
     sorts = other.sorts
     texts = other.texts
     lifted = other.lifted
-    abstractions = other.abstractions
+    cache = other.cache
+    variableCount = other.variableCount
     counts = other.counts
     thresholds = other.thresholds
     markedSorts = other.markedSorts
@@ -91,7 +94,7 @@ final class Encoding {
 
     for formula in more {
       binders.append([])
-      let plain = style.keepsSmallCounts ? formula : formula.namingElements
+      let plain = style.keepsSmallCounts ? formula : cache.namingElements(in: formula)
       let assertion = text(style.enumerates || style.exposesKeys ? plain.marked : plain)
       named.append(("f\(formulas.count)", assertion))
       formulas.append(formula)
@@ -198,7 +201,7 @@ final class Encoding {
 
   /// The free variables of a term that an enclosing binder binds. Other free variables are constants of the query.
   func parameters(of term: Term) -> [Term] {
-    term.free.filter { meanings[text($0)] == nil }.sorted { $0.number < $1.number }
+    term.free.sorted { $0.number < $1.number }.filter { meanings[text($0)] == nil }
   }
 
   func text(_ term: Term) -> String {
@@ -212,6 +215,13 @@ final class Encoding {
     return result
   }
 
+  /// Each query numbers its own variables. Z3's search depends on names, and a fresh variable's own name depends on
+  /// everything that the process has done before.
+  private func nextVariableName() -> String {
+    variableCount += 1
+    return "x\(variableCount)"
+  }
+
   private func generalText(_ term: Term) -> String {
     func applied(_ name: String) -> String { call(name, term.parts.map(text)) }
     func unknown(_ name: String, _ arguments: [Sort] = []) -> String {
@@ -221,7 +231,7 @@ final class Encoding {
 
     switch term.operation {
     case .literal(let value): return text(value, term.sort)
-    case .variable(let name): return name
+    case .variable(let name): return term.isFreshVariable ? nextVariableName() : name
     case .size(let name): return unknown(Self.name(ofSize: name))
     case .function(let symbol): return unknown(Self.plain(symbol.name), symbol.arguments)
     case .not: return applied("not")

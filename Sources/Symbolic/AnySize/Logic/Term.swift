@@ -76,6 +76,12 @@ final class Term: Hashable, Sendable {
     var operation: Operator
     var parts: [Term]
     var sort: Sort
+
+    /// Leaves out the sort, which is slow to hash and nearly always follows from the rest.
+    func hash(into hasher: inout Hasher) {
+      hasher.combine(operation)
+      hasher.combine(parts)
+    }
   }
 
   let operation: Operator
@@ -101,7 +107,7 @@ final class Term: Hashable, Sendable {
       inner = key.parts[1].free.subtracting([key.parts[0]])
       height = key.parts[1].height + 1
     } else {
-      inner = key.parts.reduce([]) { $0.union($1.free) }
+      inner = key.parts.reduce([]) { $0.isEmpty ? $1.free : $0.union($1.free) }
       height = key.parts.map(\.height).max() ?? 0
     }
   }
@@ -111,8 +117,9 @@ final class Term: Hashable, Sendable {
     let key = Key(operation: operation, parts: parts, sort: sort)
     return all.withLock { all in
       if let known = all[key] { return known }
-      all[key] = Term(key, number: all.count)
-      return all[key]!
+      let term = Term(key, number: all.count)
+      all[key] = term
+      return term
     }
   }
 
@@ -126,6 +133,8 @@ final class Term: Hashable, Sendable {
   var literal: Int? { if case .literal(let value) = operation { value } else { nil } }
   var symbol: Symbol? { if case .function(let symbol) = operation { symbol } else { nil } }
   var isVariable: Bool { if case .variable = operation { true } else { false } }
+  /// Whether the term was made by ``variable(_:)``.
+  var isFreshVariable: Bool { if case .variable(let name) = operation { name.hasPrefix("x_") } else { false } }
   var free: Set<Term> { isVariable ? [self] : inner }
 
   static func == (left: Term, right: Term) -> Bool { left === right }

@@ -71,7 +71,8 @@ final class GhostFields {
   func independentPart(of trap: Term) -> Term {
     guard !hasHiddenDependence else { return .no }
 
-    // A lower bound implies its formula, and an upper bound follows from it. Neither mentions a ghost.
+    // Approximates a formula without mentioning ghosts. A lower bound implies the formula, and an upper bound follows
+    /// from the formula.
     var known: [Bool: [Term: Term]] = [:]
     func bound(_ formula: Term, isLower: Bool) -> Term {
       guard reads(formula) else { return formula }

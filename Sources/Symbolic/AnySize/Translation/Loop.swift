@@ -218,7 +218,7 @@ final class Loop {
     func independent(_ term: Term) throws -> Term {
       guard isCarried(term) else { return term }
 
-      // A loop that appends to a log has a counter, and writes its entries at keys.
+      // A loop with a counter that writes at a key is probably appending to a log, so it gets more specific advice.
       guard !counters.isEmpty, !old.parts.isEmpty else { throw Self.refusal }
       throw Refusal(
         "this loop reads from a variable that it also changes; copy the value before the loop, "
@@ -330,9 +330,7 @@ final class Loop {
       Frame.Edge(
         target: edge.target, condition: try some(leaves) & (merged.count == 1 ? .yes : first(edge.condition)),
         arguments: try edge.arguments.map { try $0.mapped(first) },
-        memory: try initial.merging(edge.memory.filter { initial[$0.key] != nil }) {
-          $0 === $1 ? $0 : Machine.Cell(try $1.value.mapped(first))
-        })
+        memory: try Machine.merge(initial, edge.memory.filter { initial[$0.key] != nil }) { try $1.mapped(first) })
     }
   }
 }

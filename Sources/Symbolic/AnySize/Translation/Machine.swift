@@ -74,7 +74,19 @@ final class Machine {
   }
 
   static func merge(_ one: [Int: Cell], if condition: Term, else other: [Int: Cell]) -> [Int: Cell] {
-    one.merging(other) { $0 === $1 ? $0 : Cell($0.value.merged(if: condition, else: $1.value)) }
+    merge(one, other) { $0.merged(if: condition, else: $1) }
+  }
+
+  /// Combines the cells that differ, in the order of their addresses. The order of a dictionary would give the new terms
+  /// other numbers and names in every run.
+  static func merge(_ one: [Int: Cell], _ other: [Int: Cell], with combine: (Symbolic, Symbolic) throws -> Symbolic)
+    rethrows -> [Int: Cell]
+  {
+    var merged = one
+    for (address, cell) in other.filter({ one[$0.key] !== $0.value }).sorted(by: { $0.key < $1.key }) {
+      merged[address] = try one[address].map { Cell(try combine($0.value, cell.value)) } ?? cell
+    }
+    return merged
   }
 
   // MARK: Conditions

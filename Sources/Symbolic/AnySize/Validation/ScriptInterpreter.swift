@@ -71,7 +71,9 @@ final class ScriptInterpreter {
     }
 
     switch (name, operands.count) {
-    case ("not", 1): return { 1 - operands[0]() }
+    case ("not", 1): return { [operand = operands[0]] in 1 - operand() }
+    // Nearly all conjunctions have two operands, and an unoptimised build is slow to iterate over them.
+    case ("and", 2): return { [left = operands[0], right = operands[1]] in left() != 0 && right() != 0 ? 1 : 0 }
     case ("and", 1...): return truth { operands.allSatisfy { $0() != 0 } }
     case ("or", 1...): return truth { operands.contains { $0() != 0 } }
     case ("=>", 2): return truth { operands[0]() == 0 || operands[1]() != 0 }
