@@ -71,7 +71,7 @@ package final class GenericInduction {
   /// Without the broken lemma, each lemma that depends on it fails in turn, which can take all the remaining time.
   package var requestsSearch: Bool = false
   /// An effort rather than a time, so that a busy machine pauses at the same query as an idle one.
-  private static let workBeforeSearch: Int = 20_000
+  private static let workBeforeSearch: Int = 40_000
   package var questions: Int { solvers.questions + confirmation.questions }
 
   /// Fails if Z3 is not available.

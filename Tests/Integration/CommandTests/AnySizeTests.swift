@@ -90,6 +90,16 @@ import Testing
     return try await workspace.run("prove", "votes.swift", "--any-size", "-D", "variant=\(variant)", option)
   }
 
+  /// The second run has another hash order, and finds its builds in the cache.
+  @Test func aProofIsTheSameInEveryRun() async throws {
+    let workspace = try Workspace()
+    try workspace.write("votes.swift", Self.source)
+
+    let prove = #""$distcheck" prove votes.swift --any-size -D variant=0 --property 'one winner' --smt"#
+    let outcome = try await workspace.shell("\(prove) a && \(prove) b && grep -q check-sat a && cmp a b")
+    #expect(outcome.code == 0, "\(outcome)")
+  }
+
   @Test func aProofSaysWhatItRestsOn() async throws {
     let outcome = try await prove(variant: 0)
     let summary = try #require(JSON(parsing: outcome.output), "\(outcome)")["anySize"]
