@@ -39,7 +39,7 @@ extension AnySizeProof {
     guard !new.isEmpty else { return false }
     lemmas +=
       (try? await system.claims(
-        of: new, sil: Self.sil(of: file.with(source: file.source + system.source(of: new)), chosen.runner))) ?? []
+        of: new, sil: chosen.runner.builds.sil(of: file.with(source: file.source + system.source(of: new))))) ?? []
     rejected += new.filter { !lemmas.map(\.name).contains($0) }
     return true
   }

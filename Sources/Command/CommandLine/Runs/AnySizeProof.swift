@@ -57,7 +57,7 @@ final class AnySizeProof {
     var report: ProofReport
     do {
       let runner = chosen.runner
-      async let emitted = Self.sil(of: runner.file, runner)
+      async let emitted = runner.builds.sil(of: runner.file)
       var (first, violated) = try await sample(chosen)
       do {
         let sil = try await emitted
@@ -106,16 +106,6 @@ final class AnySizeProof {
     report.anySize = summary
     report.seconds = (.now - start) / .seconds(1)
     return report
-  }
-
-  static func sil(of file: SpecificationFile, _ runner: ModelRunner) async throws -> String {
-    let result = try await runner.builds.examine(
-      file, ["-emit-silgen", "-Xllvm", "-sil-print-debuginfo", "-o", "-"])
-    guard result.isSuccess else {
-      throw CommandError(
-        .inconclusive, "\(file.path): the compiler could not produce SIL: \(result.errors.prefix { $0 != "\n" })")
-    }
-    return result.output
   }
 
   private func translate(_ sil: String, _ sample: Sample) throws -> GenericSystem {

@@ -66,6 +66,9 @@ package final class Builds: Sendable {
     try await compiler.examine(version, arguments, onlyFirst: onlyFirst)
   }
 
+  /// The raw SIL of this file, or of another version of it.
+  package func sil(of version: SpecificationFile) async throws -> String { try await compiler.sil(of: version) }
+
   private func outcome(_ build: Build, role: ChildProcess.Role) async throws -> SpecificationCompiler.Outcome {
     while true {
       try Task.checkCancellation()
