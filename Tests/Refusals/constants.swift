@@ -4,35 +4,35 @@
 // options: -D m=1
 // row: `-D` with a word for a constant that is a number
 // options: -D limit=many
-// row: `-D` with a number that the constant's type does not have
+// row: `-D` with a number outside the range of the constant's type
 // options: -D level=10
 // row: `-D` for a constant of a type that has no text form, such as a set
 // options: -D voters=1
 // row: `-D` with a size that is not an integer, or not in 0...65535
 // options: -D n=-1
-// row: `-D` of one constant twice
+// row: Setting the same constant twice with `-D`
 // options: -D n=4 -D n=5
 // row: A sweep over an empty range
 // options: -D n=4...3
-// row: A sweep with a value twice, or with one missing
+// row: A sweep with a repeated or empty value
 // options: -D n=4,5,4
 // row: A sweep of more than 1,000 values of a constant
 // options: -D n=-1...9223372036854775807
 // row: A sweep of more than 10,000 combinations
 // options: -D limit=1...1000 -D n=1...11
-// row: A size for which the types of constants or their defaults fail
+// row: A size for which a constant's type or default value is invalid
 // options: -D n=65
-// row: Another size, where a constant is an identity that no longer exists
+// row: Resizing, if a constant is an identity that no longer exists
 // options: --model identity -D n=2
-// row: Another size, where a constant is a set with an element that no longer exists
+// row: Resizing, if a constant is a set with an element that no longer exists
 // options: --model set -D n=2
-// row: Another size, where a constant is a map over identities
+// row: Resizing, if a constant is a map keyed by identities
 // options: --model map -D n=4
-// row: Another size, where a constant is longer than its new capacity
+// row: Resizing, if a constant exceeds its new capacity
 // options: --model log -D n=1
-// row: Another size, where it cannot be told whether the model changed a constant
+// row: Resizing, if a constant cannot be compared with its default value
 // options: --model closure -D n=4
-// row: Another size, where a constant has a type that depends on the size in another way
+// row: Resizing, if a constant's type depends on the size and cannot be converted
 // options: --model range -D n=4
 
 import DistCheck

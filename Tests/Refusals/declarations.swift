@@ -2,7 +2,7 @@
 // options: --model initial
 // row: No actions
 // options: --model actions
-// row: Two actions, or two properties, of one name
+// row: Two actions or two properties with the same name
 // options: --model names
 // row: A model that is `symmetric`, where nothing is declared `interchangeable`
 // options: --model symmetric
@@ -12,19 +12,19 @@
 // options: --model expectation
 // row: Fairness for each value of a parameter that the action does not have
 // options: --model parameter
-// row: Fairness of each instance of an action with more than 1,048,576 of them
+// row: Per-instance fairness for an action with more than 1,048,576 instances
 // options: --model instances
-// row: `.together` of weak and strong fairness
+// row: A `.together` group that mixes weak and strong fairness
 // options: --model strengths
-// row: `.together` of fairness of each instance and of an action as a whole
+// row: A `.together` group in which only some actions use `.each`
 // options: --model scopes
-// row: `.together` of actions that are told apart by parameters of different types
+// row: A `.together` group whose actions use `.each` with different parameter types
 // options: --model types
-// row: Fairness of a part of an action, by a parameter that has another type
+// row: `fair(for:)` with the wrong parameter type
 // options: --model part
 // row: A formula that names an action that does not exist
 // options: --model names-nothing
-// row: A formula that gives an action arguments of other types than it has
+// row: A formula that passes arguments of the wrong type to an action
 // options: --model arguments
 // row: A formula of more than 64 predicates
 // options: --model formula

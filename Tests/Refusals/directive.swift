@@ -1,4 +1,4 @@
-// row: A line `// distcheck: ` that says something else than `with FILE` or `continued in FILE`
+// row: A `// distcheck: ` comment other than `with FILE` or `continued in FILE`
 // options:
 // distcheck: without numbers.swift
 import DistCheck

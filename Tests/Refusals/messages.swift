@@ -20,7 +20,7 @@
 // options: --model symmetric
 // row: An invariant that reads the messages in flight
 // options: --model invariant
-// row: A violation that needs a duplicate, over a transport that makes none
+// row: A violation that needs a duplicate message, on a transport that never duplicates
 // options: --model duplicate --minimize
 import DistCheck
 

@@ -1,4 +1,4 @@
-// row: Two models of a specification with one name
+// row: Two models with the same name
 // options:
 
 import DistCheck

@@ -1,4 +1,4 @@
-// row: Another size of a model that another struct lists
+// row: Resizing a model that is listed by a different struct
 // options: -D n=3
 
 import DistCheck

@@ -4,7 +4,7 @@
 // options: --model twice
 // row: A role without a line
 // options: --model empty
-// row: A loop that can go round without a step
+// row: A loop that can repeat without taking a step
 // options: --model spinning
 // row: A branch of `Either` that does not begin with a step
 // options: --model branch
@@ -12,27 +12,27 @@
 // options: --model lost
 // row: `Break()` or `Continue()` outside a loop
 // options: --model stray
-// row: A `Routine` beside statements, or inside one
+// row: A `Routine` that is mixed with other statements, or nested in one
 // options: --model mixed
 // row: More than 4 routines
 // options: --model crowded
-// row: A thread with more than 64 places
+// row: A thread with more than 64 program locations
 // options: --model long
 // row: One statement in two places
 // options: --model shared
 // row: `durable:` with a part of a local, or a computed one
 // options: --model partial
-// row: A call without an attempt
+// row: A call with `attempts: 0`
 // options: --model never
 // row: A call of a service that nothing answers
 // options: --model unanswered
-// row: Calls of one service by one thread, of which only some accept `.toAnyCall`
+// row: A thread that uses `.toAnyCall` for only some of its calls to a service
 // options: --model unlike
 // row: `isAt` with a name that the program does not have
 // options: --model misspelt
 // row: A guard or an effect that reads a ghost field
 // options: --model reading
-// row: An effect through which a ghost field reaches another field
+// row: An effect that lets a ghost field influence another field
 // options: --model leaking
 // row: A ghost field in a container, an optional or an enum
 // options: --model Buried
@@ -42,7 +42,7 @@
 // options: --model fair
 // row: A view that merges states which behave differently
 // options: --model blind
-// row: `On` with a function that is no case of the message
+// row: `On` with a function that is not a case of the message enum
 // options: --model disguised
 // row: `--from` with neither a scenario nor a token
 // options: --from nowhere

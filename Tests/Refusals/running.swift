@@ -6,13 +6,13 @@
 // options: --model outside
 // row: A temporal property, where every fair behaviour leaves the state constraint
 // options: --model leaving
-// row: `--max-depth`, where there are states at that depth
+// row: A search that reaches `--max-depth`
 // options: --model clock --max-depth 3
-// row: `--max-states`, where there are more
+// row: A search that reaches `--max-states`
 // options: --model clock --max-states 3
 // row: `--timeout`, or Ctrl-C, before the search is over
 // options: --model long --timeout 300ms
-// row: `--memory` that is not enough
+// row: A search that needs more than `--memory`
 // options: --model long --memory 16M
 // row: `--lossy`
 // options: --model clock --lossy bits=24
@@ -26,7 +26,7 @@
 // options: --model plain --symmetry
 // row: Initial states, actions, properties, assumptions or constants whose code fails
 // options: --model failing
-// row: A `count` of a finite type that fails
+// row: A finite type whose `count` traps
 // options: --model count
 
 import DistCheck

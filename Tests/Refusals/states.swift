@@ -6,9 +6,9 @@
 // options: --model bounded
 // row: A `Bounded` whose range is empty
 // options: --model range
-// row: A log, queue, bag, set or network without capacity, or of more than 65,535
+// row: A log, queue, bag, set or network whose capacity is 0 or above 65,535
 // options: --model capacity
-// row: A `Map` with another number of places than its key has values
+// row: A `Map` whose size differs from the number of possible keys
 // options: --model map
 // row: A `Subset` of more than 64 possible elements
 // options: --model subset

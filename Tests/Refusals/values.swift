@@ -8,17 +8,17 @@
 // options: --model instances
 // row: Symmetry, and a constant that names an interchangeable identity
 // options: --model constant
-// row: Symmetry, and a type that has no value for some exchange
+// row: Symmetry with a type that cannot represent the result of swapping two identities
 // options: --model link
 // row: Symmetry, and something that treats interchangeable identities differently
 // options: --model first
-// row: A value that its type does not have, made from an ordinal or an `Int`
+// row: Creating a value from an ordinal or an `Int` that is out of range
 // options: --model ordinal
 // row: A guard, effect or property that does not depend on the state alone
 // options: --model random
-// row: A type whose own `==` calls elements of a set, bag or network equal that differ in a field
+// row: A custom `==` that ignores a field of the elements of a set, bag or network
 // options: --model equal
-// row: A state written through a pointer, with bytes that its type does not have
+// row: Writing invalid bytes into the state through a pointer
 // options: --model pointer
 
 import DistCheck
