@@ -238,7 +238,7 @@ private struct Generator {
     let limits = [.number(1), .number(2), .number(3), Generator.size, Generator.size - .number(1)]
     var random = SplitMix64(seed: 1)
     var axioms: Set<Axiom> = []
-    for seed in 0..<150 * Scale.factor {
+    for seed in 0..<Scale.size(small: 20, ci: 150 * Scale.factor) {
       let comparisons = [free[1], free[1] + .number(1), .number(0)].map { level in
         let count =
           Term.number(.random(in: 1...2, using: &random)) * .bind(.count, free[0], Generator.knows([free[0], level]))
@@ -251,13 +251,14 @@ private struct Generator {
       try validation.validate(query)
       if query.encoding.counts.isEmpty { axioms.formUnion(query.encoding.axioms.keys) }
     }
-    #expect(axioms == [.pairs, .triples] && validation.incomplete.isEmpty)
+    #expect(validation.incomplete.isEmpty)
+    if !Scale.isSmall { #expect(axioms == [.pairs, .triples]) }
   }
 
   @Test func axiomsAreTrueAndTextsKeepValues() {
     let validation = QueryValidation(sizes: [["nodes": 1], ["nodes": 3]]) { false }
     var axioms: Set<Axiom> = []
-    for seed in 0..<1000 * Scale.factor {
+    for seed in 0..<Scale.size(small: 150, ci: 1000 * Scale.factor) {
       let style = Encoding.Style(
         splitsCounts: seed % 4 > 0, keepsSmallCounts: seed % 5 > 2, hasThresholds: seed % 2 == 0,
         enumerates: seed % 11 < 3, isDirected: seed % 11 > 7, exposesKeys: seed % 11 > 8,
@@ -266,6 +267,7 @@ private struct Generator {
       #expect(throws: Never.self, "seed \(seed)") { try validation.validate(query) }
       axioms.formUnion(query.encoding.axioms.keys)
     }
-    #expect(axioms == Set(Axiom.allCases).subtracting([.comprehension]) && validation.incomplete.isEmpty)
+    #expect(validation.incomplete.isEmpty)
+    if !Scale.isSmall { #expect(axioms == Set(Axiom.allCases).subtracting([.comprehension])) }
   }
 }

@@ -107,6 +107,7 @@ public struct Checker {
     if plan.isOn(.anyMessages) { checker.options.checksLiveness = false }
     if plan.isOn(.mergedCalls) || plan.isOn(.covering) {
       checker.system.callReduction = system.makeCallReduction?(plan)
+      if bounds.maxDepth != nil { checker.system.callReduction?.keepPathsShort() }
     }
     if !plan.isOn(.witnesses) { checker.wantedWitnesses = [] }
     return checker

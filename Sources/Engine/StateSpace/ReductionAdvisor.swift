@@ -28,7 +28,8 @@ package struct ReductionAdvisor {
       let effect = "check invariants for any number of messages, unless the actions inspect the network"
       found.append(suggest([.anyMessages], effect))
     }
-    if (receives || hasRoles) && !wishes.circumstances.contains(.reductionRequested) {
+    let isReduced = wishes.circumstances.contains(.reductionRequested) || wishes.wanted.contains(.mergedCalls)
+    if (receives || hasRoles) && !isReduced {
       found.append(suggest(SearchFeature.reductions, "explore independent steps in only one order"))
     }
     return found.compactMap(\.self)

@@ -91,6 +91,15 @@ import Testing
     #expect(try result.distinctStates == search(design, threads: 3).distinctStates)
   }
 
+  /// The choices of all clients would use up the levels before any client has sent a request.
+  @Test func choicesHaveNoPriorityUnderADepthLimit() throws {
+    let design = CallDesign(program: [.choice(.local, .both), .call(Request())], clients: 2)
+    let result = try search(design, bounds: Bounds(maxDepth: 4))
+
+    #expect(result.facts.hasReducedCalls)
+    #expect(!result.facts.mergedSteps.contains("step 0 (choice)"))
+  }
+
   @Test(arguments: Awakening.allCases) func servesOnlyHarmlessRequestsEarly(_ awakening: Awakening) throws {
     var options = SearchOptions(threads: 1)
     options.mergesCalls = true
@@ -101,6 +110,8 @@ import Testing
 
     #expect(result.facts.mergedSteps.contains("put (late request)") == (awakening == .never))
     #expect(result.holds == (awakening == .never))
+    #expect(result.facts.hasServedRequestsEarly == (awakening == .never))
+    #expect(result.actions.contains { $0.name == "put later" && $0.isOptional } == (awakening == .never))
     guard !result.holds else { return }
 
     let trace = try #require(result.counterexample)

@@ -57,6 +57,12 @@ struct SleepingRequest<Opaque: Variables>: Specification {
       if awakening == .betweenCounters && s.low < version && version < s.high { s.isBad = true }
       if awakening == .onlyOnce { s.isServed = true }
     }
+    if awakening == .never {
+      Serve("put later", \.put) { s, _, version in
+        version != nil && s.isAwake
+      } then: { _, _, _ in
+      }
+    }
   }
 
   var properties: Properties<State> { Always("good") { s in !s.isBad } }

@@ -8,6 +8,9 @@ package protocol CallReducing: Abstraction {
 
   /// Whether an assumption of the last search has turned out to be false, so that the search has to start again.
   var isOutdated: Bool { get }
+
+  /// Turns off the rules that can move a violation to a greater depth, where a depth limit would hide it.
+  func keepPathsShort()
 }
 
 /// The parts of a state that only add possibilities: late requests need not arrive, and faults need not happen.

@@ -20,6 +20,8 @@ package struct SearchFacts: Equatable, Sendable {
   package var droppedRequests: [String] = []
   /// The actions that the search merged into the preceding step.
   package var mergedSteps: [String] = []
+  /// Whether late requests were served at once. The search then has not seen the faults that could hit them.
+  package var hasServedRequestsEarly: Bool = false
   /// The services and methods whose late requests were used for `Covering`. Includes "fault budget" if unused faults
   /// were used too.
   package var coveredFields: [String] = []

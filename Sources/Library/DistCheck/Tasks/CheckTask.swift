@@ -71,7 +71,7 @@ struct CheckTask: ModelTask {
     model.checkIterationOrder(in: plain, &result)
     if plan.isOn(.anyMessages) { result.remarks += remarksOnAnyMessages(plan).map { (model.location, $0) } }
     if !plan.isOn(.anyMessages) || request.analyzesSize { analyzeSize(of: &result, checker) }
-    if result.holds && !plan.isOn(.anyMessages) {
+    if result.holds && !plan.isOn(.anyMessages) && !result.facts.hasServedRequestsEarly {
       let budget = request.fewestFaults == nil ? model.faultBudget : target.budget ?? .unlimited
       let unused = UnusedBudget(budget: budget, system: system, result: result, isResumed: request.resumeFolder != nil)
       result.remarks += unused.remarks(on: model.name).map { (model.location, $0) }

@@ -34,14 +34,11 @@ final class LateRequests: RequestDropping {
     let sites = programs.layout.sites { $0 == .service }
     sources = programs.services.filter(\.hasLateRequests).compactMap { service in
       guard let list = sites.first(where: { $0.offset == service.site.offset }).flatMap(RequestList.init),
-        case .list(let requests) = service.site.layout.storedFields[0].layout.storedFields[1].layout.kind
+        let (body, addressCount) = service.requestLayout
       else { return nil }
-      let envelope = requests.element.storedFields.map(\.layout)
-      let address = service.declaration.isMethod ? envelope[1].storedFields[0].layout : envelope[1]
-      guard case .ordinal(let values) = address.kind, address.size == 1 else { return nil }
       let servers = programs.servers[service.site.offset, default: []].map { programs.actions[$0] }
       return Source(
-        service: service, list: list, body: envelope[0], addresses: values.count,
+        service: service, list: list, body: body, addresses: addressCount,
         servers: servers, takers: .copying(servers.map { _ in true }))
     }
     if sources.isEmpty { return nil }
@@ -136,13 +133,9 @@ final class LateRequests: RequestDropping {
   }
 
   private func kind(of body: [UInt8], _ source: Int) -> Kind? {
-    guard let identities = identities(of: sources[source].body, in: body[...]) else { return nil }
-    var bodies = [body]
-    for (offset, count) in identities {
-      guard bodies.count * count <= Self.mostProbes else { return nil }
-      bodies = bodies.flatMap { body in (0..<count).map { Array(body[..<offset] + [UInt8($0)] + body[(offset + 1)...]) }
-      }
-    }
+    guard let parts = RenamedByte.all(of: sources[source].body, in: body[...]), !parts.contains(where: \.isCounter),
+      let bodies = RenamedByte.variants(of: body, parts, atMost: Self.mostProbes)
+    else { return nil }
     return Kind(source: source, bodies: bodies)
   }
 
@@ -228,22 +221,5 @@ extension Layout {
       shown.layout.widenTransport()
     }
     kind = .hidden(hidden, behind: shown)
-  }
-}
-
-/// The offset of each identity in a value, with the number of identities of its kind. Nil if symmetry or renumbering
-/// can change the value's bytes in any other way.
-private func identities(of layout: Layout, in bytes: ArraySlice<UInt8>) -> [(offset: Int, count: Int)]? {
-  if let identity = layout.identity { return [(bytes.startIndex, identity.count)] }
-  switch layout.kind {
-  case .record(let fields):
-    let parts = fields.compactMap { identities(of: $0.layout, in: bytes.dropFirst($0.offset)) }
-    return parts.count == fields.count ? Array(parts.joined()) : nil
-  case .enumeration(let enumeration):
-    var value = Array(bytes.prefix(layout.size))
-    guard let payload = enumeration.cases[enumeration.tag(value)].payload else { return [] }
-    enumeration.project(&value)
-    return identities(of: payload, in: value[...])?.map { (bytes.startIndex + $0, $1) }
-  default: return layout.identityKinds.isEmpty && !layout.has(\.isCounter) ? [] : nil
   }
 }

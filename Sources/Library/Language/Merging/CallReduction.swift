@@ -65,6 +65,8 @@ final class CallReduction: CallReducing {
 
   var isOutdated: Bool { attempt?.isOutdated ?? false }
 
+  func keepPathsShort() { settings.prefersChoices = false }
+
   // MARK: Reducing
 
   func applied(to system: TransitionSystem) -> TransitionSystem {
@@ -346,11 +348,16 @@ final class CallReduction: CallReducing {
     // The invariant of the monitor comes last, but before the check for deadlocks.
     if let index = result.properties.lastIndex(where: { $0.kind == .always }) { result.properties.remove(at: index) }
     result.facts.coveredFields = coveredFields(attempt.rules)
+    result.facts.hasServedRequestsEarly = attempt.merger.records.contains { $0.hasDrained }
 
     let preferred = attempt.priority.actions
     for (index, record) in attempt.merger.records.enumerated() {
       let name = result.actions[index].name
       if preferred.contains(index) { result.facts.mergedSteps.append("\(name) (choice)") }
+      // This server might have been enabled if another one had not served its requests early.
+      if attempt.drain?.hasTakenProbe[index] == true && result.actions[index].coverage.enabled == 0 {
+        result.actions[index].isOptional = true
+      }
       guard record.wasMerged || record.hasDrained else { continue }
 
       result.facts.mergedSteps.append(record.wasMerged ? name : "\(name) (late request)")

@@ -20,7 +20,7 @@ final class RequestDrain {
     /// The servers that are not faults.
     let servers: UnsafeBufferPointer<Server>
     /// All servers, without the fault budget and the renumbering of counters.
-    let rawServers: UnsafeBufferPointer<Closure>
+    let rawServers: UnsafeBufferPointer<(action: Int, expand: Closure)>
 
     func matches(_ request: UnsafePointer<UInt8>) -> Bool {
       request[service.requests.marks] & marks == marks
@@ -43,6 +43,8 @@ final class RequestDrain {
   }
 
   let entries: UnsafeBufferPointer<Entry>
+  /// For each action, whether it has taken a probe. Threads never clear these flags.
+  let hasTakenProbe: UnsafeMutableBufferPointer<Bool>
   private let shapes: [RequestShape]
   /// For each shape, whether a probe has shown an effect. Threads never clear these flags.
   private let hasEffect: UnsafeMutableBufferPointer<Bool>
@@ -57,6 +59,7 @@ final class RequestDrain {
   ) {
     self.shapes = shapes
     entries = .init(lasting: shapes.map { Entry($0, services, rules) })
+    hasTakenProbe = .copy(of: rules.system.actions.map { _ in false })
     hasEffect = .copy(of: shapes.map { _ in false })
     counters = .init(lasting: normalizer.map { Array($0.pointee.counters.joined()) } ?? [])
     limit = RequestProbeLimit(probesPerState: shapes.reduce(0) { $0 + $1.cost })
@@ -137,8 +140,10 @@ final class RequestDrain {
   private func serversChangeNothing(_ entry: Entry, _ before: UnsafeRawPointer, _ after: UnsafeMutableRawPointer)
     -> Bool
   {
-    for server in entry.rawServers {
+    for (action, server) in entry.rawServers {
       var ordinal = server.firstEnabled(in: before, from: 0)
+      if ordinal >= 0 && !hasTakenProbe[action] { hasTakenProbe[action] = true }
+
       while ordinal >= 0 {
         _ = server.take(ordinal, from: before, into: after, stride: stateSize)
         packing.clearUnusedPayloads(after.assumingMemoryBound(to: UInt64.self))
@@ -168,6 +173,6 @@ extension RequestDrain.Entry {
     addressCount = shape.addressCount
     marks = channel.drainableMarks
     servers = .init(lasting: regular)
-    rawServers = .init(lasting: actions.map { Closure(of: rules.programs.actions[$0].expand) })
+    rawServers = .init(lasting: actions.map { (action: $0, expand: Closure(of: rules.programs.actions[$0].expand)) })
   }
 }
