@@ -236,6 +236,6 @@ struct MarkovParts {
 
   static func needsFairness(_ system: TransitionSystem) -> Bool {
     system.actions.contains { $0.fairness.strength != nil && $0.rate == nil }
-      && system.quantities.contains { $0.question.heedsFairness(hasCondition: $0.condition != nil) }
+      && system.quantities.contains { $0.question.dependsOnFairness(hasCondition: $0.condition != nil) }
   }
 }

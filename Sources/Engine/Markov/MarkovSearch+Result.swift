@@ -15,7 +15,8 @@ extension MarkovSearch {
   /// deadlocks.
   package static func canReplaceSearch(of system: TransitionSystem, with plan: SearchPlan) -> Bool {
     system.properties.isEmpty && !system.actions.contains(where: \.isCrash)
-      && neutralFeatures.isSuperset(of: plan.features) && !plan.wishes.circumstances.contains(.versionComparison)
+      && neutralFeatures.isSuperset(of: plan.features)
+      && !plan.requestedFeatures.circumstances.contains(.versionComparison)
   }
 
   /// The result that a search would give. It is nil if states are left unexplored or something went wrong, and then a

@@ -139,7 +139,9 @@ extension Checker {
   package var suggestions: [Suggestion] {
     var safetyChecker = self
     safetyChecker.options.checksLiveness = false
-    return ReductionAdvisor(system, wishes: wishes, safetyWishes: safetyChecker.wishes)
-      .suggestions(allowsAnyMessages: system.obstacleToAnyMessages == nil)
+    return ReductionAdvisor(
+      system, requestedFeatures: requestedFeatures, safetyFeatures: safetyChecker.requestedFeatures
+    )
+    .suggestions(allowsAnyMessages: system.obstacleToAnyMessages == nil)
   }
 }

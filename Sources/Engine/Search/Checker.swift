@@ -43,17 +43,17 @@ public struct Checker {
   }
 
   /// The features that the options and the system ask for.
-  package var wishes: SearchWishes {
-    var wishes = SearchWishes(options, system)
-    wishes.demand(.distribution, if: world != nil)
-    wishes.demand(.fewestFaults, if: seeksFewestFaults)
-    wishes.demand(.witnesses, if: !wantedWitnesses.isEmpty)
-    wishes.circumstances.formUnion(circumstances)
-    return wishes
+  package var requestedFeatures: RequestedFeatures {
+    var requestedFeatures = RequestedFeatures(options, system)
+    requestedFeatures.demand(.distribution, if: world != nil)
+    requestedFeatures.demand(.fewestFaults, if: seeksFewestFaults)
+    requestedFeatures.demand(.witnesses, if: !wantedWitnesses.isEmpty)
+    requestedFeatures.circumstances.formUnion(circumstances)
+    return requestedFeatures
   }
 
   /// Decides which features the search uses. If two options conflict, the search goes without one of them.
-  package var plan: SearchPlan { SearchPlan(wishes) }
+  package var plan: SearchPlan { SearchPlan(requestedFeatures) }
 
   /// Searches from the initial states. The search is breadth-first unless the options say otherwise.
   ///
@@ -195,7 +195,7 @@ public struct Checker {
     }
 
     guard let uncompressed = trees.withUncompressedStates() else {
-      trees.stayWithTrees()
+      trees.cancelMigration()
       exploreLevels(trees)
       return result(of: trees)
     }

@@ -5,14 +5,14 @@ import DistCheckKernel
 /// Whether a reduction combines with the model and the other options is left to `SearchPlan`.
 package struct ReductionAdvisor {
   private let system: TransitionSystem
-  private let wishes: SearchWishes
-  private let safetyWishes: SearchWishes
+  private let requestedFeatures: RequestedFeatures
+  private let safetyFeatures: RequestedFeatures
 
-  /// - Parameter safetyWishes: The features that the same search would request with `--safety`.
-  package init(_ system: TransitionSystem, wishes: SearchWishes, safetyWishes: SearchWishes) {
+  /// - Parameter safetyFeatures: The features that the same search would request with `--safety`.
+  package init(_ system: TransitionSystem, requestedFeatures: RequestedFeatures, safetyFeatures: RequestedFeatures) {
     self.system = system
-    self.wishes = wishes
-    self.safetyWishes = safetyWishes
+    self.requestedFeatures = requestedFeatures
+    self.safetyFeatures = safetyFeatures
   }
 
   /// - Parameter allowsAnyMessages: Whether the state's types permit a search with any number of messages.
@@ -28,7 +28,8 @@ package struct ReductionAdvisor {
       let effect = "check invariants for any number of messages, unless the actions inspect the network"
       found.append(suggest([.anyMessages], effect))
     }
-    let isReduced = wishes.circumstances.contains(.reductionRequested) || wishes.wanted.contains(.mergedCalls)
+    let isReduced =
+      requestedFeatures.circumstances.contains(.reductionRequested) || requestedFeatures.wanted.contains(.mergedCalls)
     if (receives || hasRoles) && !isReduced {
       found.append(suggest(SearchFeature.reductions, "explore independent steps in only one order"))
     }
@@ -37,24 +38,26 @@ package struct ReductionAdvisor {
 
   /// - Parameter features: The features that one option asks for.
   private func suggest(_ features: [SearchFeature], _ effect: String) -> Suggestion? {
-    guard let option = features[0].option, !features.contains(where: wishes.wanted.contains) else { return nil }
-    if allows(features, wishes) { return Suggestion(effect: effect, options: [option]) }
+    guard let option = features[0].option, !features.contains(where: requestedFeatures.wanted.contains) else {
+      return nil
+    }
+    if allows(features, requestedFeatures) { return Suggestion(effect: effect, options: [option]) }
 
-    guard allows(features, safetyWishes) else { return nil }
+    guard allows(features, safetyFeatures) else { return nil }
     return Suggestion(effect: "\(effect) (safety only)", options: [option, "--safety"])
   }
 
   /// Whether the plan accepts the features, and still checks everything that it checked without them.
-  private func allows(_ features: [SearchFeature], _ given: SearchWishes) -> Bool {
-    var wishes = given
+  private func allows(_ features: [SearchFeature], _ given: RequestedFeatures) -> Bool {
+    var requestedFeatures = given
     // The analysis of --reduce may still be running, but the suggested command has to work with its result.
     for reduction in SearchFeature.reductions {
-      wishes.demand(reduction, if: given.circumstances.contains(.reductionRequested))
+      requestedFeatures.demand(reduction, if: given.circumstances.contains(.reductionRequested))
     }
-    let checks = [SearchFeature.temporalProperties, .quantities].filter(SearchPlan(wishes).isOn)
+    let checks = [SearchFeature.temporalProperties, .quantities].filter(SearchPlan(requestedFeatures).isOn)
 
-    for feature in features { wishes.demand(feature) }
-    let plan = SearchPlan(wishes)
+    for feature in features { requestedFeatures.demand(feature) }
+    let plan = SearchPlan(requestedFeatures)
     return plan.refusal == nil && features.contains(where: plan.isOn) && checks.allSatisfy(plan.isOn)
   }
 }

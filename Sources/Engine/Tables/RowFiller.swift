@@ -143,7 +143,7 @@ struct RowFiller {
       // Abandon this cache. Its replacement will not split lists, so it may be able to trace this code.
       filler.pointee.tables.giveUp()
     } else if ce_trace_is_incomplete() {
-      filler.pointee.wish(.untraced(function: filler.pointee.tracer.running))
+      filler.pointee.requestChange(.untraced(function: filler.pointee.tracer.running))
     } else {
       filler.pointee.hasFailed = true
     }
@@ -223,7 +223,7 @@ struct RowFiller {
 
     // Give up if the projection already has these fields, because the same request would be repeated forever.
     if wanted.isSubset(of: tables.projections[predicate]) { tables.giveUp() }
-    wish(.predicate(predicate, reads: wanted))
+    requestChange(.predicate(predicate, reads: wanted))
     // Return a provisional answer, so that the lookup continues and collects all requested changes to the cache in one
     // pass. The answer is discarded when those changes are applied.
     return holds || predicate > 0 ? CE_YES : CE_NO
@@ -261,9 +261,9 @@ struct RowFiller {
     }
   }
 
-  private mutating func wish(_ wish: TransitionTables.Wish) {
+  private mutating func requestChange(_ changeRequest: TransitionTables.ChangeRequest) {
     descent.pointee.needsChange = true
-    tables.add(wish)
+    tables.add(changeRequest)
   }
 
   // MARK: Rows
@@ -380,7 +380,7 @@ struct RowFiller {
     if let projection, projections[projection].isSuperset(of: asked) { return partCount + projection }
     let hasRoom = projection != nil || projections.count < numbers.projectionCount
     if isExploring && hasRoom && (!isElement || projection != nil || asked.contains { atoms[$0].part != part }) {
-      wish(.instancesRead(isElement ? Set(asked) : tables.partition.atoms(ofField: field)))
+      requestChange(.instancesRead(isElement ? Set(asked) : tables.partition.atoms(ofField: field)))
     }
     return part
   }

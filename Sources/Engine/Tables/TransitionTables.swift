@@ -15,7 +15,7 @@ import Synchronization
 /// 2010). It uses a static matrix of what each step reads, whereas here each row is traced when it is filled.
 package final class TransitionTables {
   /// A change to the tables that a worker requests, to be made at the next maintenance.
-  enum Wish: Hashable {
+  enum ChangeRequest: Hashable {
     /// A predicate has read these atoms (groups of bytes), so they must be added to its projection.
     case predicate(Int, reads: Set<Int>)
     /// Action instances read these atoms (groups of bytes) together, so they should form one projection.
@@ -47,7 +47,7 @@ package final class TransitionTables {
   private let wantsAllNumbered = Atomic(false)
   /// A number that grows whenever the rows are cleared.
   private(set) var generation = 0
-  private let wishes = Mutex(Set<Wish>())
+  private let changeRequests = Mutex(Set<ChangeRequest>())
   private let rows: PagedMemory
   private var index: PagedMemory
   private let usedWords = Atomic(0)
@@ -225,7 +225,7 @@ package final class TransitionTables {
 
   func numberAllSuccessors() { wantsAllNumbered.store(true, ordering: .relaxed) }
 
-  func add(_ wish: Wish) { wishes.withLock { _ = $0.insert(wish) } }
+  func add(_ changeRequest: ChangeRequest) { changeRequests.withLock { _ = $0.insert(changeRequest) } }
 
   /// Allocates words and returns their offset, or nil if none are left. Allocation may exceed the limit, because a
   /// level can continue for a while before it notices that the tables are full.
@@ -259,15 +259,15 @@ package final class TransitionTables {
     }
 
     mostWords = mostBytes / 8
-    let wishes = wishes.withLock { wishes in
-      defer { wishes = [] }
-      return wishes
+    let changeRequests = changeRequests.withLock { changeRequests in
+      defer { changeRequests = [] }
+      return changeRequests
     }
 
     do throws(OutOfMemory) {
-      let changesProjections = !wishes.isEmpty || wastefulPredicates != 0
+      let changesProjections = !changeRequests.isEmpty || wastefulPredicates != 0
       let wasOutdated = isOutdated
-      if changesProjections { try grant(wishes) }
+      if changesProjections { try grant(changeRequests) }
       if changesProjections || wasOutdated || isFull { return clear() }
       if needsMaintenance { try enlargeIndex(pool) }
     } catch { giveUp(.noRoom) }
@@ -316,12 +316,12 @@ package final class TransitionTables {
     }
   }
 
-  private func grant(_ wishes: Set<Wish>) throws(OutOfMemory) {
+  private func grant(_ changeRequests: Set<ChangeRequest>) throws(OutOfMemory) {
     let before = projections
     let first = code.predicates.count
     var direct = wastefulPredicates
-    for wish in wishes {
-      switch wish {
+    for changeRequest in changeRequests {
+      switch changeRequest {
       case .predicate(let predicate, let atoms):
         projections[predicate].formUnion(atoms)
         if atoms.contains(where: { partition.atoms[$0].part < 0 }) { direct |= 1 << predicate }

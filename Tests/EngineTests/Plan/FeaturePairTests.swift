@@ -19,10 +19,10 @@ import Testing
     var testDescription: String { "\(first) and \(second)" }
 
     var isAllowed: Bool {
-      var wishes = SearchWishes()
-      wishes.prefer(first)
-      wishes.prefer(second)
-      return Set(SearchPlan(wishes).features) == features
+      var requestedFeatures = RequestedFeatures()
+      requestedFeatures.prefer(first)
+      requestedFeatures.prefer(second)
+      return Set(SearchPlan(requestedFeatures).features) == features
     }
 
     /// Whether the plan keeps both features on, but says that the search may have to give one up.

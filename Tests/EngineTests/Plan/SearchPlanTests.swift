@@ -6,9 +6,9 @@ import Testing
 
 @Suite(.timed) struct SearchPlanTests {
   private func plan(preferring preferred: [SearchFeature] = [], demanding demanded: [SearchFeature]) -> SearchPlan {
-    var wishes = SearchWishes(demanding: demanded)
-    for feature in preferred { wishes.prefer(feature) }
-    return SearchPlan(wishes)
+    var requestedFeatures = RequestedFeatures(demanding: demanded)
+    for feature in preferred { requestedFeatures.prefer(feature) }
+    return SearchPlan(requestedFeatures)
   }
 
   /// A plan decides in the order of the features, so a rule that looked ahead would be ignored.
@@ -55,7 +55,7 @@ import Testing
   }
 
   /// The engine plans again for the system that a plan has restricted, and must come to the same features.
-  @Test func randomWishesGiveStablePlansWithoutConflicts() {
+  @Test func randomRequestsGiveStablePlansWithoutConflicts() {
     var generator = SplitMix64(seed: 1)
     for _ in 0..<500 {
       let wanted = SearchFeature.allCases.filter { _ in Int.random(in: 0..<4, using: &generator) == 0 }

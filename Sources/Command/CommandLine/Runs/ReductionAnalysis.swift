@@ -44,7 +44,7 @@ struct ReductionAnalysis: Sendable {
   func beside(
     usesSymmetry: Bool, timeout: Duration?, _ search: @escaping @Sendable () async throws -> Report?
   ) async throws -> Outcome {
-    let plan = SearchPlan(SearchWishes(demanding: usesSymmetry ? [.symmetry, .deadFields] : [.deadFields]))
+    let plan = SearchPlan(RequestedFeatures(demanding: usesSymmetry ? [.symmetry, .deadFields] : [.deadFields]))
     func gains(_ summary: ReductionSummary) -> Bool {
       summary.leavesOutSteps || summary.leavesOutValues && plan.isOn(.deadFields)
     }

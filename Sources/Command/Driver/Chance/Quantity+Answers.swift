@@ -14,7 +14,7 @@ extension Quantity {
     let all = answers.flatMap(\.values)
     hasChoices = loaded.hasChoices
     assumesFairness =
-      hasChoices && loaded.fairness != nil && question.heedsFairness(hasCondition: least.labels.condition != nil)
+      hasChoices && loaded.fairness != nil && question.dependsOnFairness(hasCondition: least.labels.condition != nil)
     digits = max(7, min(16, Int(-_log10(effort.precision).rounded(.down)) + 1))
 
     verdict = .inconclusive

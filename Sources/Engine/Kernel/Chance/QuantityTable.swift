@@ -57,7 +57,7 @@ package struct Question: Codable, Equatable, Sendable {
   }
 
   /// Whether the fairness of actions restricts the schedulers for this quantity.
-  package func heedsFairness(hasCondition: Bool) -> Bool {
+  package func dependsOnFairness(hasCondition: Bool) -> Bool {
     kind == .almostSurely || bound == nil && (kind == .sum || kind == .value || kind == .probability && !hasCondition)
   }
 

@@ -1,6 +1,6 @@
 /// What a search does: each feature that was asked for is either on, or off for a stated reason.
 ///
-/// A plan is a pure function of `SearchWishes` and `SearchRule.all`. No other code decides whether two features
+/// A plan is a pure function of `RequestedFeatures` and `SearchRule.all`. No other code decides whether two features
 /// combine. While a search runs, timing may still choose among the features that are on. For example, it gives up a
 /// transition cache that does not pay.
 package struct SearchPlan: Sendable {
@@ -18,16 +18,16 @@ package struct SearchPlan: Sendable {
     }
   }
 
-  package let wishes: SearchWishes
+  package let requestedFeatures: RequestedFeatures
   /// The first conflict that a command must reject. If the search runs anyway, `refusal.feature` is turned off.
   package private(set) var refusal: Refusal?
   /// A bit for each feature that is on.
   private var activeBits: UInt64 = 0
   private var reasons: [SearchFeature: String] = [:]
 
-  package init(_ wishes: SearchWishes) {
-    self.wishes = wishes
-    for feature in SearchFeature.allCases where wishes.wanted.contains(feature) { decide(feature) }
+  package init(_ requestedFeatures: RequestedFeatures) {
+    self.requestedFeatures = requestedFeatures
+    for feature in SearchFeature.allCases where requestedFeatures.wanted.contains(feature) { decide(feature) }
   }
 
   package func isOn(_ feature: SearchFeature) -> Bool { activeBits & 1 << UInt64(feature.rawValue) != 0 }
@@ -45,7 +45,9 @@ package struct SearchPlan: Sendable {
 
   /// The plan as a report shows it.
   package var entries: [PlanEntry] {
-    SearchFeature.allCases.filter(wishes.wanted.contains).map { PlanEntry(feature: $0.title, reason: reasons[$0]) }
+    SearchFeature.allCases.filter(requestedFeatures.wanted.contains).map {
+      PlanEntry(feature: $0.title, reason: reasons[$0])
+    }
   }
 
   /// Returns a copy of the system without the reductions that this plan has turned off.
@@ -61,8 +63,8 @@ package struct SearchPlan: Sendable {
   private mutating func decide(_ feature: SearchFeature) {
     for rule in SearchRule.all where rule.features.contains(feature) && isInForce(rule) {
       let causes = rule.causes.filter(isOn)
-      let explicitCause = causes.first(where: wishes.demanded.contains)
-      let hasCircumstance = rule.circumstance.map(wishes.circumstances.contains) ?? false
+      let explicitCause = causes.first(where: requestedFeatures.demanded.contains)
+      let hasCircumstance = rule.circumstance.map(requestedFeatures.circumstances.contains) ?? false
 
       let applies =
         switch rule.effect {
@@ -73,7 +75,7 @@ package struct SearchPlan: Sendable {
       guard applies else { continue }
 
       if reasons[feature] == nil { reasons[feature] = rule.reason }
-      if refusal == nil, rule.effect != .turnsOff, wishes.demanded.contains(feature), let explicitCause {
+      if refusal == nil, rule.effect != .turnsOff, requestedFeatures.demanded.contains(feature), let explicitCause {
         refusal = Refusal(cause: explicitCause, feature: feature, rule: rule)
       }
     }

@@ -24,7 +24,7 @@ extension BreadthFirstSearch {
     frontier = Frontier()
 
     while true {
-      expander.takeUp(level.entries, count: level.count, depth: depth)
+      expander.startBlock(level.entries, count: level.count, depth: depth)
       expander.advanceGuarded()
       guard depth < lastDepth, !expander.isBusy, !isStopped, workerState.pointee.findings.count == findingCount,
         let found = workerState.pointee.cursor.onlyRun, found.count <= most, stored + found.count < nextPeriodicCheck

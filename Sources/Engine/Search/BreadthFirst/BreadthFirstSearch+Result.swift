@@ -66,7 +66,7 @@ extension BreadthFirstSearch {
       lossy?.log.paths(to: $0, of: system) ?? finder.paths(to: $0)
     }
     report.add(to: &result)
-    if liveness?.outcomes.values.contains(where: \.isNoExecution) ?? false {
+    if liveness?.outcomes.values.contains(where: \.hasFailedReplay) ?? false {
       report.refuse(report.noExecution, at: nil, in: &result)
     }
 

@@ -248,7 +248,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// Keeps tree compression, because there is not enough memory to convert the store to uncompressed states.
-  func stayWithTrees() where Store == CompactStore {
+  func cancelMigration() where Store == CompactStore {
     rebuilder?.needsMigration = false
     store.endReview()
     if wantsRoom { control.pointee.request(.memory) }
@@ -347,7 +347,7 @@ final class BreadthFirstSearch<Store: StateStore> {
       if let peers, peers.receive(expander.worker, depth: depth, pause: { pause() }) { continue }
       let number = Int(ce_add(&control.pointee.nextBlock, 1))
       guard let block = blocks[number, arena.entryWords] else { return }
-      expander.takeUp(block.entries, count: block.count, depth: depth)
+      expander.startBlock(block.entries, count: block.count, depth: depth)
       if expander.worker.number == 0 { pause() }
     }
   }
@@ -388,7 +388,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     return try body(
       StoreWork(
         pool: pool, mostBytes: bounds.memory - (spiller?.frontierMemory ?? arena.byteCount), elapsed: elapsed,
-        isToStop: { [self] in
+        shouldAbort: { [self] in
           pause()
           return isStopped && mayGiveUp
         }))

@@ -93,7 +93,7 @@ final class LivenessRound<Store: NumberedStore> {
     }
 
     let rest = isFinal ? checkTogether() : Array(liveness.properties.indices)
-    checkSideBySide(rest, mostVisits)
+    checkIndependently(rest, mostVisits)
     liveness.current = nil
 
     for (number, property) in liveness.properties.enumerated() {
@@ -161,7 +161,7 @@ final class LivenessRound<Store: NumberedStore> {
 
   /// Checks each property on a single thread. Several checks run in parallel, as long as they need no more memory than
   /// the states.
-  private func checkSideBySide(_ numbers: [Int], _ mostVisits: Int?) {
+  private func checkIndependently(_ numbers: [Int], _ mostVisits: Int?) {
     let properties = liveness.properties
     let arrayBytes = (numbers.map { properties[$0].automaton.stateCount }.max() ?? 0) * search.store.numberLimit * 4
     let atOnce = max(1, min(expansions.count, numbers.count, search.store.byteCount / max(1, arrayBytes)))
@@ -212,11 +212,11 @@ final class LivenessRound<Store: NumberedStore> {
   /// One search for a fair behaviour serves all properties. It stops at the first behaviour that it finds, so it visits
   /// every state only if there is none.
   private func retractIfNoFairBehaviour() {
-    guard search.counters.statesOutsideConstraint > 0, liveness.isAnythingHeld, !liveness.isViolated else { return }
+    guard search.counters.statesOutsideConstraint > 0, liveness.hasPassingProperty, !liveness.isViolated else { return }
     // To look for any fair behaviour, search for a violation of the property `false`.
     guard let automaton = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
     else {
-      return liveness.takeBack(because: .stopped)
+      return liveness.retractVerdicts(because: .stopped)
     }
 
     let expansion = NumberedExpansion(search.system, search.packing, search.store, excludesMany: excludesMany)
@@ -232,7 +232,7 @@ final class LivenessRound<Store: NumberedStore> {
         obstacle = error
       }
     }
-    if let obstacle { liveness.takeBack(because: obstacle) }
+    if let obstacle { liveness.retractVerdicts(because: obstacle) }
   }
 
   /// The depth at which a state was first reached.

@@ -227,7 +227,7 @@ final class TableSupervisor {
     // finished.
     let isChanged = search.during(.choosingTrees, mayGiveUp: search.checkpointer == nil || self.tables == nil) { work in
       let watched = StoreWork(pool: work.pool, mostBytes: work.mostBytes, elapsed: work.elapsed) { [trial] in
-        work.isToStop() || trial.areTooMany(values: tables?.valueCount ?? 0, states: states)
+        work.shouldAbort() || trial.areTooMany(values: tables?.valueCount ?? 0, states: states)
       }
       return store.changeKeys(to: tables, frontierRuns: runs, watched)
     }

@@ -49,7 +49,7 @@ extension Rank {
   /// - Returns: Whether there is another level to explore. All ranks reach the same decision.
   private func endLevel(_ search: BreadthFirstSearch<some StateStore>) -> Bool {
     if let reason = search.stopReason {
-      for expander in search.expanders where expander.isBusy { expander.worker.workspace.leaveBlock() }
+      for expander in search.expanders where expander.isBusy { expander.worker.workspace.abandonBlock() }
       exchange.abandonLevel(reason, unfinished: search.workers.compactMap { $0.courier?.batch })
     }
 

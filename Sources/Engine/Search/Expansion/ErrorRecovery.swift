@@ -29,7 +29,7 @@ struct ErrorRecovery: WorkerFeature {
         case .choosing, .expanding: .action(workerState.pointee.action)
         case .stopping, .surveying: .mayStop
         }
-      return workspace.leaveBlock(unfinished: part)
+      return workspace.abandonBlock(unfinished: part)
     }
 
     switch workerState.pointee.site {
@@ -72,7 +72,7 @@ struct ErrorRecovery: WorkerFeature {
     do {
       try catchingEvaluationErrors { instances = evaluating { action.instanceCount(state) } }
     } catch {
-      if error.isEndless { return workspace.leaveBlock(unfinished: .action(workerState.pointee.action)) }
+      if error.isEndless { return workspace.abandonBlock(unfinished: .action(workerState.pointee.action)) }
       note(error, ordinal: -1)  // the error happened while counting the instances
       return workerState.pointee.finishSource(in: block)
     }
@@ -98,7 +98,7 @@ struct ErrorRecovery: WorkerFeature {
           workerState.pointee.keep(1 - buffer.room, of: source, in: block)
         }
       } catch {
-        if error.isEndless { return workspace.leaveBlock(unfinished: .action(workerState.pointee.action)) }
+        if error.isEndless { return workspace.abandonBlock(unfinished: .action(workerState.pointee.action)) }
         return note(error, ordinal: ordinal)
       }
     }

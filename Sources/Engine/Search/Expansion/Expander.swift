@@ -55,8 +55,8 @@ final class Expander<Store: StateStore> {
 
   /// Starts work on a block of the current level, using the transition cache if it is on, and runs the self-checks on a
   /// sample.
-  func takeUp(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
-    if probe.pointee.partKeys != nil { return worker.tabled.takeUp(entries, count: count, depth: depth, self) }
+  func startBlock(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
+    if probe.pointee.partKeys != nil { return worker.tabled.startBlock(entries, count: count, depth: depth, self) }
     begin(entries, count: count, depth: depth)
     worker.samples.checkSymmetry()
     worker.samples.checkReduction()
@@ -155,7 +155,7 @@ final class Expander<Store: StateStore> {
           continue
         }
 
-        if control.pointee.isLeft { return workspace.leaveBlock() }
+        if control.pointee.isLeft { return workspace.abandonBlock() }
         if workerState.pointee.count == block.capacity {
           flush()
           if workerState.pointee.wantsRoom { return }
@@ -263,7 +263,7 @@ final class Expander<Store: StateStore> {
     let count = workerState.pointee.count
     let keys = block.keys
     if !workerState.pointee.isPrepared { prepare() }
-    if control.pointee.isLeft { return workspace.leaveBlock() }
+    if control.pointee.isLeft { return workspace.abandonBlock() }
 
     let probe = probe.pointee
     let excluded = workerState.pointee.knowsExcluded ? block.isExcluded : nil

@@ -31,7 +31,7 @@ final class TabledExpansion: WorkerFeature {
     self.samples = samples
   }
 
-  func takeUp(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int, _ expander: Expander<some StateStore>) {
+  func startBlock(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int, _ expander: Expander<some StateStore>) {
     // The self-checks must see the same sample as they would without the transition cache.
     if samples.determinism.wantsNext(depth: depth) || samples.samplesSymmetryOften || samples.wantsAllCanonical {
       expander.begin(entries, count: count, depth: depth)
@@ -136,7 +136,7 @@ final class TabledExpansion: WorkerFeature {
     if keys.tables.needsMaintenance { ce_store(&control.pointee.rendezvous, 1) }
     if control.pointee.isLeft {
       sourceCount = 0
-      workspace.leaveBlock(unfinished: keys.worker.failedPart)
+      workspace.abandonBlock(unfinished: keys.worker.failedPart)
       return false
     }
     if outcome == .needsMaintenance { workerState.pointee.wantsRoom = true }

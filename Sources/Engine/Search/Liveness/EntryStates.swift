@@ -37,7 +37,7 @@ final class EntryStates {
   {
     let limit = livenessPool.members[0].expansion.store.numberLimit
     // Use at most 32 bit sets, so that they need no more memory than one product search.
-    let all = automata.filter(\.isChoosy).prefix(32).compactMap { EntryStates($0, numberLimit: limit) }
+    let all = automata.filter(\.hasGuardedEntries).prefix(32).compactMap { EntryStates($0, numberLimit: limit) }
     guard all.count > 1 else { return [] }
     let workers = livenessPool.members.map { Worker(all, $0) }
     let isDone = livenessPool.forEachNumber { worker, number in workers[worker].visit(number) }

@@ -24,7 +24,7 @@ final class Liveness {
     func beginsWithEnding(isClosed: Bool) -> Bool {
       let whole = automaton.automaton
       // If only some states can start a violation, searching the full product from them is usually cheaper.
-      let entersEverywhere = whole.entersAnywhere && !automaton.isChoosy
+      let entersEverywhere = whole.entersAnywhere && !automaton.hasGuardedEntries
       return ending != nil && (isClosed && (hasBeginning || entersEverywhere) || whole.readsEveryWord)
     }
   }
@@ -87,10 +87,10 @@ final class Liveness {
   }
 
   /// Whether any property would currently be reported as holding.
-  var isAnythingHeld: Bool { outcomes.values.contains { !$0.isViolated && $0.obstacle == nil } }
+  var hasPassingProperty: Bool { outcomes.values.contains { !$0.isViolated && $0.obstacle == nil } }
 
   /// Makes every property that would be reported as holding inconclusive.
-  func takeBack(because obstacle: LivenessOutcome.Obstacle) {
+  func retractVerdicts(because obstacle: LivenessOutcome.Obstacle) {
     for (index, outcome) in outcomes where !outcome.isViolated && outcome.obstacle == nil {
       outcomes[index] = LivenessOutcome(obstacle: obstacle)
     }
@@ -121,7 +121,7 @@ struct LivenessOutcome {
   var lasso: Lasso?
   var obstacle: Obstacle?
   /// Whether the lasso that was found in the stored states is not an execution of the specification.
-  var isNoExecution = false
+  var hasFailedReplay = false
   /// Nodes of the product that were visited, or ruled out without a visit.
   var productStates = 0
   /// Whether behaviours that leave the stored states went unchecked.

@@ -74,7 +74,7 @@ struct LivenessCheck<Store: NumberedStore> {
           expansion.loadPacked($0)
         }
         // The lasso could not be replayed, so the specification is not deterministic or not symmetric.
-        if outcome.lasso == nil { outcome.isNoExecution = true }
+        if outcome.lasso == nil { outcome.hasFailedReplay = true }
         return outcome
       }
       if isFinal { return try explained(outcome) }

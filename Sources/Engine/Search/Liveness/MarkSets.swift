@@ -200,7 +200,7 @@ final class MarkSets {
 
   /// Whether this mark set rules out any fair and accepting cycle in its component. That is so if the component misses
   /// an acceptance mark, or never takes a condition that is enabled throughout.
-  func isHopeless(_ set: UInt32) -> Bool {
+  func excludesFairCycles(_ set: UInt32) -> Bool {
     let set = words + Int(set) * 3 * width
     return (0..<width).contains { set[width + $0] & ~set[$0] != 0 }
   }

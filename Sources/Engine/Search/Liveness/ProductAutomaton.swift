@@ -80,7 +80,9 @@ final class ProductAutomaton {
   }
 
   /// Whether the automaton can be entered at any point of a behaviour, but only in states with certain atoms.
-  var isChoosy: Bool { automaton.entersAnywhere && automaton.entries.allSatisfy { $0.positive | $0.negative != 0 } }
+  var hasGuardedEntries: Bool {
+    automaton.entersAnywhere && automaton.entries.allSatisfy { $0.positive | $0.negative != 0 }
+  }
 
   /// The product automaton for `BuchiAutomaton.recurring`.
   var recurring: ProductAutomaton? {

@@ -427,7 +427,7 @@ final class ProductSearch<Store: NumberedStore> {
       for index in first..<live.count { order.close(Int(live[index]), as: NodeOrder.fair) }
       return live.removeLast(to: first)
     }
-    if !sets.isHopeless(root.set) { return searchAgain(first, without: sets.unfair(root.set)) }
+    if !sets.excludesFairCycles(root.set) { return searchAgain(first, without: sets.unfair(root.set)) }
     for index in first..<live.count { order.close(Int(live[index]), as: NodeOrder.dead) }
     live.removeLast(to: first)
   }

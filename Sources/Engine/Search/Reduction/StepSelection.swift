@@ -77,7 +77,7 @@ final class StepSelection: WorkerFeature {
     if workerState.pointee.site == .flushing && !flush() { return false }
     while workerState.pointee.source < workerState.pointee.sourceCount {
       if control.pointee.isLeft {
-        workspace.leaveBlock()
+        workspace.abandonBlock()
         return false
       }
 

@@ -11,7 +11,7 @@ extension CompactStore: SpillableStore {
       do throws(FileError) {
         try spill.states.forEach(part: worker, of: work.pool.count) { entries in
           count += probe.markDuplicates(entries, label: label)
-          if worker == 0 { _ = work.isToStop() }
+          if worker == 0 { _ = work.shouldAbort() }
         }
       } catch { return (count, error) }
       return (count, nil)
@@ -41,7 +41,7 @@ extension CompactStore: SpillableStore {
       where entry != 0 && entry &>> 56 != DepthLabel.duplicate {
         try spill.states.append(entry)
       }
-      _ = work.isToStop()
+      _ = work.shouldAbort()
     }
     try spill.states.flush()
     table.clear(0..<table.count)

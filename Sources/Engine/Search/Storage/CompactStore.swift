@@ -152,7 +152,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     let isDone = work.pool.forEachRange(of: old.count, by: stripe) { worker, range in
       larger.enter(range, of: old)
       old.clear(range)
-      return worker > 0 || !work.isToStop()
+      return worker > 0 || !work.shouldAbort()
     }
     guard isDone else {
       shared.pointee.unmoved = old

@@ -90,7 +90,7 @@ struct DepthStore: StateStore {
     guard wanted <= capacity else { throw OutOfMemory() }
     let bytes = TableGrowth.bytes(from: shared.pointee.table.byteCount, entries: wanted)
     let isLarger = shared.pointee.table.replace(byteCount: bytes)
-    let isDone = probe(worker: 0).enterAll(count: shared.pointee.count, unless: work.isToStop)
+    let isDone = probe(worker: 0).enterAll(count: shared.pointee.count, unless: work.shouldAbort)
     if !isLarger || !isDone { throw OutOfMemory() }
   }
 
@@ -230,9 +230,9 @@ struct DepthProbe: StateProbe {
   }
 
   /// Inserts the first `count` states into an empty table. Returns false if interrupted.
-  fileprivate func enterAll(count: Int, unless isToStop: () -> Bool) -> Bool {
+  fileprivate func enterAll(count: Int, unless shouldAbort: () -> Bool) -> Bool {
     for number in 0..<count {
-      if number & 0xFFFF == 0 && isToStop() { return false }
+      if number & 0xFFFF == 0 && shouldAbort() { return false }
       let key = hash(states + number &* width, width: width)
       slots.base[slots.find(key) { _ in false }.slot] = key &<< 40 | UInt64(number &+ 1)
     }

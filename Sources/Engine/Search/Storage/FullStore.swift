@@ -116,7 +116,7 @@ struct FullStore: NumberedStore {
           }
         }
       }
-      return worker > 0 || !work.isToStop()
+      return worker > 0 || !work.shouldAbort()
     }
   }
 }

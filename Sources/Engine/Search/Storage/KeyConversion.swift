@@ -104,7 +104,7 @@ final class KeyConversion {
           convert(pending[worker], from: oldProbe, to: probe, group)
           nodes?.settle(claimed, worker: worker)
           pending[worker] = 0..<0
-          if worker == 0, work.isToStop() || deadline.map({ .now > $0 }) ?? false { ce_store(signal, Signal.giveUp) }
+          if worker == 0, work.shouldAbort() || deadline.map({ .now > $0 }) ?? false { ce_store(signal, Signal.giveUp) }
         }
       }
 

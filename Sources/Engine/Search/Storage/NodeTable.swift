@@ -122,7 +122,7 @@ struct NodeTable {
     let isDone = work.pool.forEachRange(of: old.byteCount / 4, by: stripe) { worker, range in
       let probe = probe(worker: worker)
       for slot in range where slots[slot] != 0 { probe.enter(Int(slots[slot] & Self.idMask) - 1) }
-      return worker > 0 || !work.isToStop()
+      return worker > 0 || !work.shouldAbort()
     }
 
     if isDone {

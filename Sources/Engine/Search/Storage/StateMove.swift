@@ -63,10 +63,10 @@ struct StateMove {
     let copy = StateCopy(source: source, target: target, base: base, nextIndices: nextIndices, work: work)
     // Copy the unexplored states first. Any state of that level that is still missing afterwards must be an explored
     // one.
-    guard copy.frontierEntries(rest, depth: depth, areThere: false) else { return nil }
+    guard copy.frontierEntries(rest, depth: depth, arePartlyCopied: false) else { return nil }
     guard copy.table(labels: 1..<min(counts.count, DepthLabel.exact + 1), checking: depth) else { return nil }
     for level in keptRuns.indices where !keptRuns[level].isEmpty {
-      guard copy.frontierEntries(keptRuns[level], depth: level, areThere: level == depth) else { return nil }
+      guard copy.frontierEntries(keptRuns[level], depth: level, arePartlyCopied: level == depth) else { return nil }
     }
 
     func runs(_ level: Int, from offset: Int, count: Int) -> [FrontierRun] {
@@ -95,8 +95,8 @@ private struct StateCopy {
 
   /// Copies the states of a level's frontier entries.
   ///
-  /// - Parameter areThere: Whether some of these states have been copied already.
-  func frontierEntries(_ runs: [FrontierRun], depth: Int, areThere: Bool) -> Bool {
+  /// - Parameter arePartlyCopied: Whether some of these states have been copied already.
+  func frontierEntries(_ runs: [FrontierRun], depth: Int, arePartlyCopied: Bool) -> Bool {
     let blocks = runs.flatMap { run in
       stride(from: 0, to: run.count, by: source.thresholds.conversionBlock).map { first in
         FrontierRun(
@@ -108,9 +108,9 @@ private struct StateCopy {
       let targetProbe = target.probe(worker: worker)
       let block = blocks[range.lowerBound]
       probe.forEachFrontierEntry(block.entries, count: block.count) { _, packed in
-        put(packed, depth: depth, checking: areThere, targetProbe)
+        put(packed, depth: depth, checking: arePartlyCopied, targetProbe)
       }
-      return worker > 0 || !work.isToStop()
+      return worker > 0 || !work.shouldAbort()
     }
   }
 
@@ -125,7 +125,7 @@ private struct StateCopy {
         let depth = Int(entry &>> 56)
         if labels.contains(depth) { put(packed(), depth: depth, checking: depth == level, targetProbe) }
       }
-      return worker > 0 || !work.isToStop()
+      return worker > 0 || !work.shouldAbort()
     }
   }
 

@@ -181,5 +181,5 @@ struct StoreWork {
   /// How long the search has been running.
   let elapsed: Duration
   /// Returns true if the operation should be abandoned. The first worker calls it at short intervals.
-  let isToStop: () -> Bool
+  let shouldAbort: () -> Bool
 }

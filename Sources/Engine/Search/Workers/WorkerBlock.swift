@@ -51,7 +51,7 @@ final class WorkerBlock {
   }
 
   /// Abandons the block, because the search was stopped and cannot wait for it. The worker takes no further blocks.
-  func leaveBlock(unfinished part: SpecificationPart? = nil) {
+  func abandonBlock(unfinished part: SpecificationPart? = nil) {
     workerState.pointee.site = .none
     workerState.pointee.hasOmitted = true
     workerState.pointee.unfinished = workerState.pointee.unfinished ?? part?.name(in: system)

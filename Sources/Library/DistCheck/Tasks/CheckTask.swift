@@ -100,9 +100,11 @@ struct CheckTask: ModelTask {
 
   /// Rejects options that conflict with the model, before any time is spent on an analysis.
   private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
-    var wishes = checker(of: system).wishes
-    for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction || reducesCalls) }
-    guard let refusal = SearchPlan(wishes).refusal else { return }
+    var requestedFeatures = checker(of: system).requestedFeatures
+    for reduction in SearchFeature.reductions {
+      requestedFeatures.demand(reduction, if: wantsReduction || reducesCalls)
+    }
+    guard let refusal = SearchPlan(requestedFeatures).refusal else { return }
 
     if refusal.cause == .pooledValues { try system.requireBoundedTypes(for: refusal.feature.option ?? "") }
     throw .usage(refusal.message())

@@ -6,19 +6,21 @@ extension Request.Check {
   ///
   /// Such options are not refused, because they are meant for the other models of the file.
   mutating func switchToAnyMessages(isDistributed: Bool) -> [String] {
-    var wishes = SearchWishes(options)
-    wishes.demand(.anyMessages)
-    wishes.demand(.distribution, if: isDistributed)
-    wishes.demand(.fewestFaults, if: fewestFaults != nil)
-    wishes.demand(.partialOrder, if: reductionCode != nil || reductionFile != nil || options.mergesCalls)
-    let plan = SearchPlan(wishes)
+    var requestedFeatures = RequestedFeatures(options)
+    requestedFeatures.demand(.anyMessages)
+    requestedFeatures.demand(.distribution, if: isDistributed)
+    requestedFeatures.demand(.fewestFaults, if: fewestFaults != nil)
+    requestedFeatures.demand(.partialOrder, if: reductionCode != nil || reductionFile != nil || options.mergesCalls)
+    let plan = SearchPlan(requestedFeatures)
 
     options = SearchOptions(threads: options.threads)
     options.anyMessages = true
     fewestFaults = nil
     reductionCode = nil
     reductionFile = nil
-    return SearchFeature.allCases.filter { wishes.demanded.contains($0) && !plan.isOn($0) }.compactMap(\.option)
-      .withoutRepetitions
+    return SearchFeature.allCases.filter { requestedFeatures.demanded.contains($0) && !plan.isOn($0) }.compactMap(
+      \.option
+    )
+    .withoutRepetitions
   }
 }

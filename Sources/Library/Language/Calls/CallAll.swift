@@ -149,7 +149,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
     name, file, line, step, actions,
     call: ProgramStep.Call(service: method.offset, policy, isToAll: true, result: answers.offset),
     onCrash: method.crashOfCaller(Process.self, step), flaw: answers.flaw ?? quorum.flaw(targets: size),
-    canGoOn: StateTest { method.pendingTargets(of: $1, step, in: $0, depth: $2) != 0 })
+    canProceed: StateTest { method.pendingTargets(of: $1, step, in: $0, depth: $2) != 0 })
   call.awaitsReplies = quorum.size != .count || quorum.number != 0
   call.sortsReplies = answers.exists && size > 1 && MemoryLayout<Reply>.size > 0
 

@@ -150,7 +150,7 @@ extension Endpoint {
       name, file, line, step, policy.timesOut ? [send, hear, timeOut] : [send, hear],
       call: ProgramStep.Call(service: offset, policy, isToAll: false, result: local.offset),
       onCrash: crashOfCaller(Process.self, step),
-      flaw: local.flaw, canGoOn: StateTest { pendingTargets(of: $1, step, in: $0, depth: $2) != 0 })
+      flaw: local.flaw, canProceed: StateTest { pendingTargets(of: $1, step, in: $0, depth: $2) != 0 })
 
     call.add(
       PrivacyProbe { address in

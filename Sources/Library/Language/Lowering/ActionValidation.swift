@@ -26,7 +26,7 @@ extension TransitionSystem {
           action.name, action.location,
           reason: ".eachCaller applies to a single server action, so it cannot be combined with .together")
       }
-      if let first = groups[group], let reason = action.reasonNotTogether(with: first) {
+      if let first = groups[group], let reason = action.fairnessGroupConflict(with: first) {
         let actions = [first, action].map { "\($0.name) (line \($0.location.line), \($0.fairness))" }
         throw .group(group, actions: actions.joined(separator: " and "), reason: reason, action.location)
       }
@@ -55,7 +55,7 @@ extension ActionTable {
 
   /// The reason why two actions cannot share a fairness group, or nil if they can. They must have the same strength,
   /// and must either both be fair as a whole, or be fair for each value of parameters of the same types.
-  fileprivate func reasonNotTogether(with other: ActionTable) -> String? {
+  fileprivate func fairnessGroupConflict(with other: ActionTable) -> String? {
     if fairness.strength != other.fairness.strength { return "weak and strong fairness cannot be mixed" }
     switch (chosenTypes, other.chosenTypes) {
     case (nil, nil): return nil

@@ -9,7 +9,7 @@ extension LoweredRole {
     var sources: [Int]
     var targets: [Int]
     /// Whether an instance's ordinal determines its process. This is false for a reply, for example.
-    var tellsProcess = true
+    var ordinalIdentifiesProcess = true
   }
 
   func flow(of placed: ProgramGraph.PlacedStep, action: Int, thread: Int, withExits: Bool = true) -> Flow {
@@ -20,12 +20,12 @@ extension LoweredRole {
     guard let call = placed.step.call else {
       return Flow(
         sources: line, targets: next + (placed.other == nil ? [] : step.other.lines.map { base + $0 }),
-        tellsProcess: placed.step.answered?.isMethod != true)
+        ordinalIdentifiesProcess: placed.step.answered?.isMethod != true)
     }
     let waiting = (0..<call.policy.waits).map { base + step.other.target + $0 }
     return [
       Flow(sources: line, targets: waiting + (call.isToAll ? next : [])),
-      Flow(sources: waiting, targets: next + (call.isToAll ? waiting : []), tellsProcess: false),
+      Flow(sources: waiting, targets: next + (call.isToAll ? waiting : []), ordinalIdentifiesProcess: false),
       Flow(sources: waiting, targets: waiting + next),
     ][min(action, 2)]
   }
@@ -79,7 +79,7 @@ extension LoweredRole {
     } else if var crash = step.crashBeforeReply, var crashWithCopy = step.crashBeforeReplyToCopy {
       // The steps of a handler with `fault:` count only as that fault, even if they leave a copy of the request.
       let ownFault = step.actions[0].isAlwaysFault ? step.actions[0].fault : nil
-      flow.tellsProcess = false
+      flow.ordinalIdentifiesProcess = false
       crash.secondFault = ownFault
       crash.isAddedCrash = ownFault != nil
       crashWithCopy.secondFault = ownFault ?? .duplication

@@ -257,10 +257,10 @@ extension LoweredRole {
   /// never give up.
   fileprivate var waits: [ServerTable.Server] {
     steps.compactMap { placed in
-      guard let canGoOn = placed.step.canGoOn, !(placed.step.call?.policy.givesUp ?? placed.isAlternative) else {
+      guard let canProceed = placed.step.canProceed, !(placed.step.call?.policy.givesUp ?? placed.isAlternative) else {
         return nil
       }
-      var wait = place(of: placed.step, canGoOn)
+      var wait = place(of: placed.step, canProceed)
       if placed.step.call != nil { wait.line = UInt8(placed.step.table.pointee.other.target) }
       return wait
     }

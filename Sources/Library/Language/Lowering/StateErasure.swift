@@ -245,7 +245,7 @@ final class StateErasure: Erasure {
         watched[role] |= locals(accesses.observed, of: process)
         for step in accesses.steps {
           if let (owner, flow) = flows[step.action], owner == role,
-            !flow.tellsProcess || step.ordinal % declaration.count == process
+            !flow.ordinalIdentifiesProcess || step.ordinal % declaration.count == process
           {
             edges.append((flow, locals(step.read, of: process), locals(step.kept, of: process)))
           } else {

@@ -50,7 +50,7 @@ final class CallReduction: CallReducing {
     self.normalizer = normalizer
     settings = Settings(
       merges: plan.isOn(.mergedCalls), covers: plan.isOn(.covering), drains: plan.isOn(.lateRequests),
-      needsGain: plan.wishes.wanted.contains(.tables) && !plan.wishes.demanded.contains(.tables))
+      needsGain: plan.requestedFeatures.wanted.contains(.tables) && !plan.requestedFeatures.demanded.contains(.tables))
     forbiddenState = PagedMemory(byteCount: programs.layout.stride, sparse: true, largePages: false)
     forbiddenState?.forbid(first: programs.layout.stride)
 

@@ -29,7 +29,7 @@ public func Line<State, Identity, Locals>(
       })
   }
 
-  let canGoOn = StateTest { state, k, _ in
+  let canProceed = StateTest { state, k, _ in
     isEnabled(state.assumingMemoryBound(to: State.self).pointee, Process(k, in: state, step))
   }
   let probe = PrivacyProbe { address in
@@ -39,7 +39,7 @@ public func Line<State, Identity, Locals>(
     return true
   }
 
-  let statement = ProgramStep(name, file, line, step, [action], canGoOn: canGoOn)
+  let statement = ProgramStep(name, file, line, step, [action], canProceed: canProceed)
   statement.add(probe)
   return Statement(.step(statement))
 }

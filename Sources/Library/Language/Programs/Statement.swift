@@ -192,7 +192,7 @@ final class ProgramStep {
   /// The effect that a crash of the process has on the step's service.
   let onCrash: Cleanup?
   /// Whether the guard of a line is true, or the reply to a call can come.
-  let canGoOn: StateTest?
+  let canProceed: StateTest?
   /// For a `Reply`, the offset of its method.
   @usableFromInline var repliedMethod: Int?
   var assertion: Assertion?
@@ -239,7 +239,7 @@ final class ProgramStep {
   init(
     _ name: String, _ file: String, _ line: Int, _ table: UnsafeMutablePointer<StepTable>, _ actions: [ActionTable],
     call: Call? = nil, answering answered: ServiceDeclaration? = nil, onCrash: Cleanup? = nil, flaw: String? = nil,
-    canGoOn: StateTest? = nil
+    canProceed: StateTest? = nil
   ) {
     self.name = name
     self.table = table
@@ -248,7 +248,7 @@ final class ProgramStep {
     self.answered = answered
     self.onCrash = onCrash
     self.flaw = flaw
-    self.canGoOn = canGoOn
+    self.canProceed = canProceed
     location = SourceLocation(file: file, line: line)
   }
 }

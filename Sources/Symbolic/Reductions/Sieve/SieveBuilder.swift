@@ -32,7 +32,7 @@ package struct SieveBuilder {
   /// - Parameter system: A system without a fault budget.
   package static func sieve(of system: TransitionSystem, _ program: ProgramCode) -> Sieve {
     var sieve = Sieve(inputWords: system.packing.width)
-    let plan = SearchPlan(SearchWishes(SearchOptions(), system))
+    let plan = SearchPlan(RequestedFeatures(SearchOptions(), system))
     guard plan.isOn(.sieve), 64 * sieve.inputWords < Sieve.mostWires / 2 else { return sieve }
 
     var builder = SieveBuilder(system, program)

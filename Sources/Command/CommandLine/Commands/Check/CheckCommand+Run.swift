@@ -57,7 +57,7 @@ extension CheckCommand {
 
   /// When to build a guard filter. There is no point in building one that the options rule out.
   var sieveUse: ShortcutUse {
-    SearchPlan(SearchWishes(searchOptions)).isOn(.sieve) ? searchOptions.sieve : .never
+    SearchPlan(RequestedFeatures(searchOptions)).isOn(.sieve) ? searchOptions.sieve : .never
   }
 
   var demandsTables: Bool { tables == .always || tableRows != nil }

@@ -316,15 +316,15 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   /// Throws if the options ask for two features that a search cannot have together.
   private func refuseConflicts(_ given: [Setting]) throws {
     let quantityOption = given[.exact, .precision, .scheduler]
-    var wishes = SearchWishes(searchOptions)
-    wishes.demand(.distribution, if: distributed.isSet)
-    wishes.demand(.fewestFaults, if: fewestFaults != nil)
-    wishes.demand(.witnesses, if: !witness.isEmpty)
-    wishes.demand(.temporalProperties, if: explain)
-    wishes.demand(.quantities, if: quantityOption != nil)
-    for reduction in SearchFeature.reductions { wishes.demand(reduction, if: reduce) }
+    var requestedFeatures = RequestedFeatures(searchOptions)
+    requestedFeatures.demand(.distribution, if: distributed.isSet)
+    requestedFeatures.demand(.fewestFaults, if: fewestFaults != nil)
+    requestedFeatures.demand(.witnesses, if: !witness.isEmpty)
+    requestedFeatures.demand(.temporalProperties, if: explain)
+    requestedFeatures.demand(.quantities, if: quantityOption != nil)
+    for reduction in SearchFeature.reductions { requestedFeatures.demand(reduction, if: reduce) }
 
-    guard let refusal = SearchPlan(wishes).refusal else { return }
+    guard let refusal = SearchPlan(requestedFeatures).refusal else { return }
     let message = refusal.message { feature in
       switch feature {
       case .depthFirst: given[.strategy, if: true]

@@ -44,10 +44,10 @@ struct DistributedLivenessCheck {
       guard isExplored, isConstrained, !liveness.isViolated else { return }
       let product = ReversedProduct(graph, anything!.automaton, property: liveness.properties.count)
       if try DistributedViolation(in: product, assumptions: graph.conditions.assumptions.map(\.strength)) == nil {
-        liveness.takeBack(because: .noBehaviour)
+        liveness.retractVerdicts(because: .noBehaviour)
       }
     } catch {
-      if !liveness.isViolated { liveness.takeBack(because: error) }
+      if !liveness.isViolated { liveness.retractVerdicts(because: error) }
       for property in liveness.properties where liveness.outcomes[property.index] == nil {
         liveness.outcomes[property.index] = LivenessOutcome(obstacle: error)
       }
@@ -83,7 +83,7 @@ struct DistributedLivenessCheck {
       // Record the violation now, so that it is reported even if building the lasso is interrupted.
       liveness.outcomes[property.index] = outcome
       outcome.lasso = try violation.lasso(property.automaton, property.conditions)
-      outcome.isNoExecution = outcome.lasso == nil
+      outcome.hasFailedReplay = outcome.lasso == nil
     } else if isExplored {
       let triggers = property.automaton.property.trigger == nil ? [] : property.automaton.property.triggers
       let letters = graph.valuations.compactMap { $0.letters.dropFirst(product.property).first }
@@ -103,7 +103,7 @@ struct DistributedLivenessCheck {
   private func isCut(_ product: ReversedProduct, _ automaton: ProductAutomaton) throws(LivenessOutcome.Obstacle) -> Bool
   {
     let leaves = product.graph.valuations.map(\.leavesConstraint)
-    return try Signposts(product).searchFromInitialStates { node in
+    return try PathsToGoal(product).searchFromInitialStates { node in
       let valuation = product.valuation(of: node)
       let state = product.automatonState(of: node)
       return leaves[valuation] && automaton.admitsAny(from: state..<state + 1, ofState: product.stateLetters[valuation])

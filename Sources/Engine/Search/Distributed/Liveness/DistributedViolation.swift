@@ -8,7 +8,7 @@ struct DistributedViolation {
   private let core: FairCore
   private let start: UInt64
   /// The path to a node in the `FairCore`, or to a node in which the behaviour may stop.
-  private let stem: (strides: [Signposts.Stride], end: UInt64)
+  private let stem: (strides: [PathsToGoal.Stride], end: UInt64)
   private let stops: Bool
 
   /// Searches for a violation, and returns nil if there is none.
@@ -30,15 +30,15 @@ struct DistributedViolation {
       acceptsStop[product.valuation(of: node)].dropFirst(product.automatonState(of: node)).first ?? false
     }
 
-    let signposts = Signposts(product)
-    guard let start = try signposts.searchFromInitialStates(to: { core.contains[$0] || mayStop($0) }) else {
+    let pathsToGoal = PathsToGoal(product)
+    guard let start = try pathsToGoal.searchFromInitialStates(to: { core.contains[$0] || mayStop($0) }) else {
       return nil
     }
 
     self.product = product
     self.core = core
     self.start = start
-    stem = signposts.path(from: start)
+    stem = pathsToGoal.path(from: start)
     let world = product.graph.rounds.world
     let end = ReversedProduct.place(of: stem.end)
     stops = world.sum(end.rank == world.rank && mayStop(end.node) ? 1 : 0) > 0
@@ -49,7 +49,7 @@ struct DistributedViolation {
   {
     var strides = stem.strides
     var point = stem.end
-    var loop: [Signposts.Stride] = []
+    var loop: [PathsToGoal.Stride] = []
     // Every node in the `FairCore` can reach a fair cycle, but may not be on one. If the loop cannot be closed here,
     // move on to a later component and try again.
     while !stops, try !close(&loop, at: point) {
@@ -77,7 +77,7 @@ struct DistributedViolation {
   /// needs, until none is left, and then back to the start.
   ///
   /// - Returns: False if the walk has left the component of its start.
-  private func close(_ loop: inout [Signposts.Stride], at start: UInt64) throws(LivenessOutcome.Obstacle) -> Bool {
+  private func close(_ loop: inout [PathsToGoal.Stride], at start: UInt64) throws(LivenessOutcome.Obstacle) -> Bool {
     let graph = product.graph
     var marks = ~UInt64(0) >> UInt64(64 - product.automaton.markCount)
     // The conditions that the loop has yet to take: weak ones that were enabled in every state so far, and strong ones
@@ -92,15 +92,15 @@ struct DistributedViolation {
       if isFair && point == start && !loop.isEmpty { return true }
       let isTaken = graph.labels.map { weak.contains($0.condition) || strong.contains($0.condition) }
       let isDisabled = graph.valuations.map { $0.enabled.count { weak.contains($0) } < weak.count }
-      let signposts = Signposts(product)
-      let isFound = try signposts.search(from: point, within: core) { step, target in
+      let pathsToGoal = PathsToGoal(product)
+      let isFound = try pathsToGoal.search(from: point, within: core) { step, target in
         isFair
           ? target == start
           : step.marks & marks != 0 || isTaken[step.label] || isDisabled[product.valuation(of: step.node)]
       }
       guard isFound else { return false }
 
-      for stride in signposts.path(from: point).strides {
+      for stride in pathsToGoal.path(from: point).strides {
         loop.append(stride)
         marks &= ~stride.marks
         taken.insert(stride.condition)
@@ -111,13 +111,13 @@ struct DistributedViolation {
   }
 
   /// Follows one fixed step from each node until a node repeats, and returns the path to that node.
-  private func pathToCycle(from address: UInt64) throws(LivenessOutcome.Obstacle) -> [Signposts.Stride] {
-    let signposts = Signposts(product)
-    _ = try signposts.search(from: address, within: core) { _, _ in true }
-    var strides: [Signposts.Stride] = []
+  private func pathToCycle(from address: UInt64) throws(LivenessOutcome.Obstacle) -> [PathsToGoal.Stride] {
+    let pathsToGoal = PathsToGoal(product)
+    _ = try pathsToGoal.search(from: address, within: core) { _, _ in true }
+    var strides: [PathsToGoal.Stride] = []
     var lengths = [address: 0]
     while true {
-      strides += signposts.path(from: strides.last?.target ?? address).strides
+      strides += pathsToGoal.path(from: strides.last?.target ?? address).strides
       if let length = lengths.updateValue(strides.count, forKey: strides.last!.target) {
         return Array(strides[..<length])
       }

@@ -2,7 +2,7 @@ import DistCheckCluster
 import DistCheckKernel
 
 /// For nodes of a product, the next step on a path to some goal, found by a backward breadth-first search.
-final class Signposts {
+final class PathsToGoal {
   /// A step of a path, in a form that is shared with all ranks.
   struct Stride {
     var choice: Path.Choice
