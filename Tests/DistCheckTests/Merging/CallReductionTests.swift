@@ -8,13 +8,13 @@ import Testing
 @Suite(.timed, .serialized) struct CallReductionTests {
   private typealias Request = CallDesign.Request
 
-  private func search(_ design: CallDesign, threads: Int = 1) throws -> CheckResult {
+  private func search(_ design: CallDesign, threads: Int = 1, bounds: Bounds = Bounds()) throws -> CheckResult {
     var options = SearchOptions(threads: threads)
     options.mergesCalls = true
     options.coversStates = design.covers
     options.searchThresholds.sources = 3
     options.searchThresholds.leastShared = 0
-    return Checker(try design.lowered(), options: options).check()
+    return Checker(try design.lowered(), bounds: bounds, options: options).check()
   }
 
   @Test func aCallIsOneStep() throws {

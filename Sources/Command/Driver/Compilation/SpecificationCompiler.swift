@@ -164,6 +164,41 @@ struct SpecificationCompiler: Sendable {
     return try await run(toolchain.compiler, arguments, in: work)
   }
 
+  /// The raw SIL of a version of the file, from the cache or newly compiled.
+  func sil(of version: SpecificationFile) async throws -> String {
+    let arguments = ["-emit-silgen", "-Xllvm", "-sil-print-debuginfo", "-o", "-"]
+    // SIL contains the paths of its sources.
+    let sources = version.sources.flatMap { [$0.url.path, $0.source] }
+    let declarations = knownDialect.declarations(for: version.sources.map(\.source))
+    let inputs = (arguments + [identity, modules.digest, modules.fingerprint, declarations] + sources)
+      .joined(separator: "\n--\n")
+    if let entry = cache.program(for: inputs), let data = try? Data(contentsOf: entry) {
+      return String(decoding: data, as: UTF8.self)
+    }
+
+    let result = try await examine(version, arguments, onlyFirst: false)
+    guard result.isSuccess else {
+      throw CommandError(
+        .inconclusive, "\(file.path): the compiler could not produce SIL: \(result.errors.prefix { $0 != "\n" })")
+    }
+
+    // The compiler reads the files in place, so one may have been saved since the key was made. A temporary copy has a
+    // path that no later command will use.
+    let isReusable = version.sources.allSatisfy {
+      $0.url == $0.original && (try? Data(contentsOf: $0.url)) == Data($0.source.utf8)
+    }
+    if isReusable, !modules.areOutdated { try? store(result.output, inputs: inputs) }
+    return result.output
+  }
+
+  private func store(_ text: String, inputs: String) throws {
+    let work = try cache.workFolder()
+    try Data(text.utf8).write(to: work.program)
+    // Cache entries must be executable, even though this one is never run.
+    chmod(work.program.path, 0o700)
+    _ = try cache.add(work, inputs: inputs)
+  }
+
   // MARK: The cache key
 
   private func main(_ build: Build) -> String {
