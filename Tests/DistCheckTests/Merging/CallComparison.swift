@@ -18,6 +18,8 @@ struct CallComparison {
     var isActive: Bool { reduction.isActive }
     var isOutdated: Bool { reduction.isOutdated }
 
+    func keepPathsShort() { reduction.keepPathsShort() }
+
     func applied(to system: TransitionSystem) -> TransitionSystem {
       defer { observations = [] }
       return reduction.applied(to: system)
