@@ -255,6 +255,25 @@ private struct Generator {
     if !Scale.isSmall { #expect(axioms == [.pairs, .triples]) }
   }
 
+  // Z3 keeps its options for the whole process, so this test gets its own process.
+  @Test(.needs(.z3)) func ordersMixWithCountsAndSums() async {
+    await #expect(processExitsWith: .success) { try AnySizeLogicTests().checkOrders() }
+  }
+
+  private func checkOrders() throws {
+    let validation = QueryValidation(sizes: [["nodes": 2]]) { false }
+    let solvers = try #require(Solvers(threads: 1) { false })
+    let queries = (0..<100).map { Query([formula(seed: $0).term], Attempt.ordered[0].style) }
+    let ordered = queries.filter { !$0.encoding.orders.isEmpty }
+    try #require((20..<90).contains(ordered.count))
+
+    for query in ordered {
+      try validation.validate(query)
+      // This throws if Z3 finds that the sorts do not match.
+      _ = try solvers.ask(query.script, effort: 1)
+    }
+  }
+
   @Test func axiomsAreTrueAndTextsKeepValues() {
     let validation = QueryValidation(sizes: [["nodes": 1], ["nodes": 3]]) { false }
     var axioms: Set<Axiom> = []
@@ -268,6 +287,6 @@ private struct Generator {
       axioms.formUnion(query.encoding.axioms.keys)
     }
     #expect(validation.incomplete.isEmpty)
-    if !Scale.isSmall { #expect(axioms == Set(Axiom.allCases).subtracting([.comprehension])) }
+    if !Scale.isSmall { #expect(axioms == Set(Axiom.allCases).subtracting([.comprehension, .orders, .agreement])) }
   }
 }

@@ -68,6 +68,14 @@ struct Attempt {
     directed(.lemmas, effort: 3000, depth: 8),
   ]
 
+  /// The last attempts for the cases of a step, which replace integers with pure orders.
+  static let ordered: [Attempt] = [directed(.earlier, effort: 1500, depth: 8), directed(.all, effort: 1500, depth: 8)]
+    .map {
+      var attempt = $0
+      attempt.style.usesOrders = true
+      return attempt
+    }
+
   /// The attempts that are made for many steps at once.
   static let quick: [Attempt] = [
     Attempt(effort: 100, style: .init(hasThresholds: true), premises: .own, usesModels: false),

@@ -337,7 +337,13 @@ package final class GenericInduction {
         obligation.weakened(obligation.step, for: attempt),
         given: premises.map { obligation.weakened($0, for: attempt) }, attempt.style)
     }
-    let answers = try solvers.ask(queries.map(\.script), attempt, seed: seed)
+
+    // Without any order, a query in that style would only repeat an earlier attempt.
+    let asked = queries.indices.filter { !attempt.style.usesOrders || !queries[$0].encoding.orders.isEmpty }
+    var answers = queries.map { _ in Solvers.Answer.unknown }
+    for (index, answer) in zip(asked, try solvers.ask(asked.map { queries[$0].script }, attempt, seed: seed)) {
+      answers[index] = answer
+    }
 
     for refutation in try confirmedRefutations(of: queries, answers, attempt, seed: seed) {
       let obligation = obligations[refutation.index]
@@ -479,7 +485,11 @@ package final class GenericInduction {
       gap.isBeyondAxioms = allowing == Attempt.slow.count(where: \.hasAllAxioms)
       if gap.isBeyondAxioms { break }
     }
-    return nil
+
+    // Pure orders come last, so they cannot disturb a proof that the other attempts find.
+    guard gap.sizes == nil, !gap.isBeyondAxioms, gap.claim.kind != .inferred else { return nil }
+    try tryParts(of: [obligation], with: Attempt.ordered)
+    return argument(for: obligation)
   }
 
   /// The sizes at which a counterexample is sought before any slow attempt.

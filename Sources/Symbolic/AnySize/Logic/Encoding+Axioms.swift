@@ -9,6 +9,8 @@ enum Axiom: String, CaseIterable {
   case comprehension = "the elements that satisfy a condition form a set"
   case ring = "betweenness is a cyclic order, and no node is between a node and its successor"
   case indices = "different identities have different indices, and the identity 0 has the index 0"
+  case orders = "the integers are totally ordered, and none is between an integer and its successor"
+  case agreement = "two logs agree up to an index exactly if no entries up to that index differ"
 }
 
 // Counts, sums, extremes, sets and rings become uninterpreted functions, about which the solver knows only these

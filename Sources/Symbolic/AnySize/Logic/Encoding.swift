@@ -11,7 +11,7 @@ final class Encoding {
     var parameters: [Sort] { variables.map(\.sort) }
   }
 
-  /// Choices between equivalent encodings. No single style is best for all queries.
+  /// Choices between encodings. No single style is best for all queries.
   struct Style: Hashable {
     /// Whether to state exactly how a step changes a count, but not which sets then intersect.
     var splitsCounts: Bool = true
@@ -29,6 +29,8 @@ final class Encoding {
     /// Whether a directed query also instantiates quantifiers with keys that occur only inside a quantifier. Triggers
     /// cannot match such keys.
     var exposesKeys: Bool = false
+    /// Whether numbers that are only compared or stepped by one become pure orders, and `agrees` becomes a relation.
+    var usesOrders: Bool = false
     /// The quantifier weight. A greater weight makes Z3 delay instances for terms that other instances have created.
     var weight: Int = 1
     var extras: Set<Extra> = []
@@ -57,6 +59,8 @@ final class Encoding {
   /// The sorts over whose subsets a formula quantifies.
   var quantifiedSets: Set<Sort> = []
   var axioms: [Axiom: [String]] = [:]
+  /// The sorts that replace `Int` in the finished script.
+  private(set) var orders: [PureOrder] = []
 
   init(at sizes: Sizes? = nil, _ style: Style = Style(), cache: EncodingCache = EncodingCache()) {
     self.cache = cache
@@ -108,7 +112,25 @@ final class Encoding {
     relateThresholds(in: formulas)
     relateCounts(style.extras)
     named += Axiom.allCases.compactMap { kind in axioms[kind].map { ("\(kind)", call("and true", $0)) } }
+    if style.usesOrders { introduceOrders() }
     return script { _ in true }
+  }
+
+  /// Changes the sorts of the whole query at once, so that its unsat core has the same sorts.
+  private func introduceOrders() {
+    // A malformed script stays as it is, and is not sent to the solver because it has no orders.
+    let original = (lines + named.map(\.formula)).joined(separator: "\n")
+    guard let abstraction = try? OrderAbstraction(SExpression.all(in: original)), !abstraction.orders.isEmpty else {
+      return
+    }
+
+    orders = abstraction.orders
+    named = zip(named, abstraction.texts.dropFirst(lines.count)).map { ($0.name, $1) }
+    named.append(("\(Axiom.orders)", call("and", orders.flatMap(\.axioms))))
+    lines = orders.flatMap(\.declarations) + abstraction.texts.prefix(lines.count)
+
+    for order in orders { meanings.merge(order.meanings) { $1 } }
+    for name in PureOrder.variables { variableSorts[name] = [.integer] }
   }
 
   func script(keeping isKept: (String) -> Bool) -> String {
@@ -133,14 +155,16 @@ final class Encoding {
     return "(" + zip(names, sorts).map { "(\($0) \(text($1)))" }.joined() + ")"
   }
 
-  func forAll(_ names: [String], _ sorts: [Sort], _ body: String, triggers: [String] = []) -> String {
+  func forAll(_ names: [String], _ sorts: [Sort], _ body: String, triggers: [String] = [], isWeighted: Bool = true)
+    -> String
+  {
     let triggers = triggers.filter { $0.hasPrefix("(") }.joined(separator: " ")
-    return names.isEmpty
-      ? body : "(forall \(list(names, sorts)) \(triggers.isEmpty ? body : annotated(body, [":pattern (\(triggers))"])))"
+    let claim = triggers.isEmpty ? body : annotated(body, [":pattern (\(triggers))"], isWeighted: isWeighted)
+    return names.isEmpty ? body : "(forall \(list(names, sorts)) \(claim))"
   }
 
-  func annotated(_ body: String, _ triggers: [String]) -> String {
-    call("!", [body] + triggers + (style.weight > 1 ? [":weight \(style.weight)"] : []))
+  func annotated(_ body: String, _ triggers: [String], isWeighted: Bool = true) -> String {
+    call("!", [body] + triggers + (isWeighted && style.weight > 1 ? [":weight \(style.weight)"] : []))
   }
 
   private func text(_ value: Int, _ sort: Sort = .integer) -> String {
@@ -241,7 +265,7 @@ final class Encoding {
     case .equal, .atMost:
       return (style.hasThresholds ? thresholdText(term) : nil) ?? applied(term.operation == .equal ? "=" : "<=")
 
-    case .add: return applied("+")
+    case .add: return (style.usesOrders ? stepText(term) : nil) ?? applied("+")
     case .subtract: return applied("-")
     case .multiply: return applied("*")
     case .divide: return applied("div")
@@ -254,7 +278,7 @@ final class Encoding {
     case .index: return applied(index(of: term.parts[0].sort, in: term.sort))
     case .member: return unknown("member" + text(term.parts[1].sort), term.parts.map(\.sort))
     case .next, .previous, .between: return applied(ring(term.operation, term.parts[0].sort))
-    case .bind(.exists): return existential(term)
+    case .bind(.exists): return (style.usesOrders ? disagreementText(term) : nil) ?? existential(term)
 
     case .bind(let binder):
       let splits = binder == .sum || binder == .count && style.splitsCounts

@@ -136,7 +136,8 @@ final class ScriptInterpreter {
     let sorts = encoding.variableSorts[declaration.items[0].word, default: []].filter {
       $0 == .integer || $0.bounds != nil
     }
-    guard name == "Int", !sorts.isEmpty else { throw Self.unknown(name) }
+    let isInteger = name == "Int" || encoding.orders.contains { $0.name == name }
+    guard isInteger, !sorts.isEmpty else { throw Self.unknown(name) }
     return { [unowned self] in
       let ranges = sorts.map(world.values)
       return ranges.map(\.lowerBound).min()! - 1..<ranges.map(\.upperBound).max()! + 1
