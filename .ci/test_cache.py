@@ -78,6 +78,13 @@ class CacheTests(unittest.TestCase):
 
         self.assertEqual(self.cached(f"{BUILD}; cat Sources/*"), "reused\nab")
 
+    def test_deleting_a_source_discards_the_archive(self) -> None:
+        self.cached("mkdir -p .build/debug; touch .build/debug/libDistCheckArchive.a")
+        self.assertEqual(self.cached("ls .build/debug"), "libDistCheckArchive.a")
+
+        (self.checkout / "Sources/b.txt").unlink()
+        self.assertEqual(self.cached("ls .build/debug"), "")
+
     def test_programs_are_kept_without_their_results(self) -> None:
         entry = ".build/debug/test-cache/entry"
         self.cached(f"mkdir -p {entry}; touch {entry}/{{program,manifest,compared-1}}")
