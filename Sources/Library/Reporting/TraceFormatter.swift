@@ -134,17 +134,26 @@ extension TracePresentation {
   /// Returns the step with program counters at assertions labelled as such: `assertion "is locked"`. Without the label,
   /// a reader could take "is locked" for a true statement about the state.
   package func namingAssertions(in step: Report.Step) -> Report.Step {
-    func named(_ text: String, at path: String) -> String {
-      assertions.contains([Value.field(of: path), text]) ? "assertion \"\(text)\"" : text
-    }
     if assertions.isEmpty { return step }
+
     var shown = step
-    for (index, change) in step.changes.enumerated() {
-      shown.changes[index].before = change.before.map { named($0, at: change.path) }
-      shown.changes[index].after = change.after.map { named($0, at: change.path) }
-    }
-    for (index, line) in step.lines.enumerated() { shown.lines[index].text = named(line.text, at: line.path) }
+    shown.changes = namingAssertions(in: step.changes)
+    for (index, line) in step.lines.enumerated() { shown.lines[index].text = labelled(line.text, at: line.path) }
     return shown
+  }
+
+  /// Labels the assertions in a list of changes, which need not belong to a step of the trace.
+  package func namingAssertions(in changes: [Report.Change]) -> [Report.Change] {
+    changes.map { change in
+      var shown = change
+      shown.before = change.before.map { labelled($0, at: change.path) }
+      shown.after = change.after.map { labelled($0, at: change.path) }
+      return shown
+    }
+  }
+
+  private func labelled(_ text: String, at path: String) -> String {
+    assertions.contains([Value.field(of: path), text]) ? "assertion \"\(text)\"" : text
   }
 }
 

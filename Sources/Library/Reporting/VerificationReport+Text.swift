@@ -8,10 +8,10 @@ extension VerificationReport {
       lines += ["", "  \(style.dim("\(location.text(withFile: logs.count > 1)):")) \(location.text)"]
     }
 
-    if rejection == nil, !isFull, let last = trace?.steps.last {
+    if rejection == nil, !isFull, let trace, let last = trace.steps.last {
       let lead = verdict == .violated ? "The violating step may have been" : "The step before it was"
       lines.append("  \(lead) \(style.bold(last.title)):")
-      lines += last.changes.prefix(6).map { "    " + $0.text(style) }
+      lines += trace.presentation.namingAssertions(in: last.changes).prefix(6).map { "    " + $0.text(style) }
     }
     if let trace, isFull {
       lines += ["", "  \(rejection == nil ? "The failing behaviour" : "The longest behaviour that fits"):"]

@@ -201,7 +201,16 @@ package final class LogVerification {
     }
   }
 
-  var trace: Report.Trace? { tracker.trace(of: 0, isWhole: request.wantsTrace).map { Report.Trace($0) } }
+  var trace: Report.Trace? {
+    guard let found = tracker.trace(of: 0, isWhole: request.wantsTrace) else { return nil }
+
+    // A trace that has only the last step has no system, so it cannot tell which lines are assertions.
+    var trace = Report.Trace(found)
+    if found.system == nil {
+      trace.presentation.assertions = TracePresentation(layout: tracker.shown.layout).assertions
+    }
+    return trace
+  }
 
   func stopped(_ reason: String? = nil) -> VerificationReport {
     var report = report(.inconclusive)

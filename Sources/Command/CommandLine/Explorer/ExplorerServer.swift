@@ -144,11 +144,12 @@ struct ExplorerServer: Sendable {
 
   private func answer(_ report: ExplorationReport, _ exploration: Exploration) -> JSON {
     let steps = report.steps.map { step in
-      JSON.object([
+      let changes = report.trace.presentation.namingAssertions(in: step.changes)
+      return JSON.object([
         "title": .string(step.title.visible()), "token": .string(step.token),
         "fault": JSON(step.fault), "withinConstraint": .boolean(step.isWithinConstraint),
         "error": JSON(step.failure?.visible()),
-        "changes": .string(step.changes.map { $0.text(.plain).visible() }.joined(separator: "\n")),
+        "changes": .string(changes.map { $0.text(.plain).visible() }.joined(separator: "\n")),
       ])
     }
     // The page treats "error" as a failed request, so report an evaluation error as "failure" instead.

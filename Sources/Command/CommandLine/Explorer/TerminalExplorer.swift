@@ -110,7 +110,7 @@ struct TerminalExplorer {
 
     let known = history.last!.trace.steps.count
     history.append(report)
-    for step in report.trace.steps.dropFirst(known) { show(step) }
+    for step in report.trace.steps.dropFirst(known) { show(report.trace.presentation.namingAssertions(in: step)) }
     if report.trace.steps.count <= known { showState() }
     for name in report.violated {
       Terminal.print(style.red(name == "deadlock" ? "a deadlock" : "violates \"\(name)\""))
@@ -129,7 +129,8 @@ struct TerminalExplorer {
   }
 
   private func showState() {
-    let lines = history.last!.trace.steps.last?.lines ?? []
+    let trace = history.last!.trace
+    let lines = trace.steps.last.map { trace.presentation.namingAssertions(in: $0).lines } ?? []
     for line in Report.Line.text(of: lines, width: Terminal.columns - 2) { Terminal.print("  \(line)") }
   }
 
@@ -141,9 +142,10 @@ struct TerminalExplorer {
       let note =
         (step.failure.map { style.red("  fails: \($0)") } ?? step.fault.map { style.yellow("  \($0)") } ?? "")
         + (step.isWithinConstraint ? "" : style.dim("  outside the state constraint"))
+      let shown = current.trace.presentation.namingAssertions(in: step.changes).prefix(3)
       let changes =
         step.changes.isEmpty && step.failure == nil
-        ? style.dim("nothing changes") : step.changes.prefix(3).map { $0.text(style) }.joined(separator: "; ")
+        ? style.dim("nothing changes") : shown.map { $0.text(style) }.joined(separator: "; ")
       Terminal.print("\(style.dim(number)) \(step.title)\(note)  \(changes)\(step.changes.count > 3 ? "; …" : "")")
     }
     if !current.disabled.isEmpty {

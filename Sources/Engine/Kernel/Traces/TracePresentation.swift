@@ -23,6 +23,9 @@ package struct TracePresentation: Equatable, Sendable {
     if let system = trace.system { visit(system.layout, "") }
   }
 
+  /// Collects only the facts that follow from the type of the state.
+  package init(layout: Layout) { visit(layout, "") }
+
   private mutating func visit(_ layout: Layout, _ path: String, isRole: Bool = false) {
     let isRole = isRole || layout.feature == .processes
     switch (layout.feature, layout.kind) {
