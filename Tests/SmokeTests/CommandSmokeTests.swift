@@ -232,6 +232,11 @@ import Testing
     let resumed = try json(await runner.run(["resume", "saved", "--json"]), code: 20)
     #expect(resumed.string("stopReason") == "max-depth")
     #expect(resumed.integer("distinctStates") == 3)
+
+    // The conflict shows that both options reach the search.
+    let refused = try await runner.run(["resume", "saved", "--sieve", "always", "--tables", "always"])
+    #expect(refused.code == 64, "\(refused)")
+    #expect(refused.errors.contains("--sieve always and --tables always cannot be used together"))
   }
 
   @Test func mergeJoinsShards() async throws {

@@ -27,6 +27,9 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   @Option(help: ArgumentHelp("When to use the transition cache. (default: auto)", valueName: "when"))
   var tables: ShortcutUse?
 
+  @Option(help: ArgumentHelp("When to build the guard filter. (default: auto)", valueName: "when"))
+  var sieve: ShortcutUse?
+
   @Flag(
     help: """
       Accept a checkpoint that another user owns or can write to. Resuming compiles and runs the specification that \
@@ -67,6 +70,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     check.exports = exports
     check.noSelfCheck = noSelfCheck
     check.tables = tables
+    check.sieve = sieve
     try check.validate()
     if checkpoint.isOfFirstFormat {
       Terminal.complain(
