@@ -8,9 +8,8 @@ enum GeneratedSource {
   static func main(for file: SpecificationFile, sizes: Build.Sizes?, importsPackage: Bool) -> String {
     let text =
       file.object.map { library(for: $0.name) } ?? program(for: file, sizes: sizes, importsPackage: importsPackage)
-    func has(_ word: String) -> Bool { file.sources.contains { strstr($0.source, word) != nil } }
-    return text + assertions.filter { has($0.name) && !has("func \($0.name)(") }.map(shadow).joined()
-      + (importsPackage ? TrapMessages.source : "")
+    let used = assertions.filter { file.mentions($0.name) && !file.mentions($0.declaration) }
+    return text + used.map(shadow).joined() + (importsPackage ? TrapMessages.source : "")
   }
 
   /// Shadows `Inductive` with a function that discards its closure, so that the optimiser does not compile it.
@@ -49,24 +48,39 @@ enum GeneratedSource {
     return false
   }
 
-  private static let assertions: [(name: String, kind: String, hasCondition: Bool, result: String)] = [
-    ("assert", "assertion failure", true, "Void"), ("assertionFailure", "assertion failure", false, "Void"),
-    ("precondition", "precondition failure", true, "Void"),
-    ("preconditionFailure", "precondition failure", false, "Never"), ("fatalError", "fatal error", false, "Never"),
+  /// An assertion function of the standard library.
+  private struct Assertion {
+    var name: StaticString
+    /// The text which shows that a file declares its own function with this name.
+    var declaration: StaticString
+    var kind: String
+    var hasCondition: Bool = false
+    var result: String = "Void"
+  }
+
+  private static let assertions: [Assertion] = [
+    Assertion(name: "assert", declaration: "func assert(", kind: "assertion failure", hasCondition: true),
+    Assertion(name: "assertionFailure", declaration: "func assertionFailure(", kind: "assertion failure"),
+    Assertion(
+      name: "precondition", declaration: "func precondition(", kind: "precondition failure", hasCondition: true),
+    Assertion(
+      name: "preconditionFailure", declaration: "func preconditionFailure(", kind: "precondition failure",
+      result: "Never"),
+    Assertion(name: "fatalError", declaration: "func fatalError(", kind: "fatal error", result: "Never"),
   ]
 
   /// Shadows an assertion function. The optimiser removes the standard library's assertions and messages, so reports
   /// would otherwise depend on the build.
-  private static func shadow(name: String, kind: String, hasCondition: Bool, result: String) -> String {
+  private static func shadow(_ assertion: Assertion) -> String {
     """
     import CDistCheckEngine
-    @_transparent public func \(name)(
-      \(hasCondition ? "_ condition: @autoclosure () -> Swift.Bool," : "")
+    @_transparent public func \(assertion.name)(
+      \(assertion.hasCondition ? "_ condition: @autoclosure () -> Swift.Bool," : "")
       _ message: @autoclosure () -> Swift.String = "", file: StaticString = #file, line: UInt = #line
-    ) -> Swift.\(result) {
-      \(hasCondition ? "if _fastPath(condition()) { return }" : "")
+    ) -> Swift.\(assertion.result) {
+      \(assertion.hasCondition ? "if _fastPath(condition()) { return }" : "")
       ce_begin_failure_here()
-      ce_fail("\(kind)", message())
+      ce_fail("\(assertion.kind)", message())
     }
 
     """
@@ -113,9 +127,7 @@ enum GeneratedSource {
       return ", log: .init(\(type(mapping.name, values)).self, name: \"\(mapping.name)\", sizeNames: [\(names)])"
     }
 
-    func has(_ words: StaticString...) -> Bool {
-      file.sources.contains { file in words.contains { file.source[...].has($0) } }
-    }
+    func has(_ words: StaticString...) -> Bool { words.contains(where: file.mentions) }
     let traits = "leavesLines: \(has(".exit()", ".break()", ".continue()")), disconnects: \(has("disconnect("))"
     let hasSetters =
       importsPackage || has("_modify", "didSet", "willSet", "@propertyWrapper")
@@ -174,4 +186,9 @@ enum GeneratedSource {
 
       """
   }
+}
+
+extension SpecificationFile {
+  /// Whether the main file or a companion contains a text.
+  fileprivate func mentions(_ text: StaticString) -> Bool { sources.contains { $0.source[...].has(text) } }
 }
