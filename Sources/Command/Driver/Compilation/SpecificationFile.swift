@@ -26,7 +26,8 @@ package struct SpecificationFile: Sendable {
   /// them.
   var specificationsOfCompanions: [Declaration] {
     companions.filter { $0.source[...].has("Specification") }
-      .flatMap { (try? Self.declarations(of: Self.protocols, in: $0)) ?? [] }
+      .flatMap { Self.structs(conformingTo: Self.protocols, in: $0) }
+      .compactMap { try? $0.get() }
   }
 
   /// The log mapping, if one is compiled with the specification.
@@ -206,8 +207,15 @@ package struct SpecificationFile: Sendable {
   /// The structs in a file that conform to one of the given protocols.
   private static func declarations(of kinds: [StaticString], in file: SourceFile) throws(CommandError) -> [Declaration]
   {
+    try structs(conformingTo: kinds, in: file).map { result throws(CommandError) in try result.get() }
+  }
+
+  /// The declaration of each conforming struct, or an error if one of its generic parameters is not a size.
+  private static func structs(conformingTo kinds: [StaticString], in file: SourceFile) -> [Result<
+    Declaration, CommandError
+  >] {
     var scanner = SourceScanner(file.source)
-    var found: [Declaration] = []
+    var found: [Result<Declaration, CommandError>] = []
     var token = scanner.next()
     while let current = token {
       token = scanner.next()
@@ -215,21 +223,25 @@ package struct SpecificationFile: Sendable {
       token = scanner.next()
       let parameters = token == .sign(UInt8(ascii: "<")) ? Self.parameters(&scanner, &token) : []
       guard token == .sign(UInt8(ascii: ":")), conforms(to: kinds, &scanner, &token) else { continue }
-      var sizeNames: [String] = []
-      for parameter in parameters {
-        let parts = parameter.split(separator: " ")
-        guard parts.count == 4, parts[0] == "let", parts[2] == ":", parts[3] == "Int" else {
-          throw CommandError(
-            .notASpecification,
-            "\(file.path): \(scanner.text(name)): the generic parameter \"\(parameter)\" is not an integer; "
-              + "write \"let n: Int\"" + Self.adviceForType(parts.first)
-          )
-        }
-        sizeNames.append(String(parts[1]))
-      }
-      found.append(Declaration(name: scanner.text(name), sizeNames: sizeNames))
+      found.append(declaration(named: scanner.text(name), parameters: parameters, in: file))
     }
     return found
+  }
+
+  private static func declaration(named name: String, parameters: [String], in file: SourceFile) -> Result<
+    Declaration, CommandError
+  > {
+    var sizeNames: [String] = []
+    for parameter in parameters {
+      let parts = parameter.split(separator: " ")
+      guard parts.count == 4, parts[0] == "let", parts[2] == ":", parts[3] == "Int" else {
+        let message =
+          "\(file.path): \(name): the generic parameter \"\(parameter)\" is not an integer; write \"let n: Int\""
+        return .failure(CommandError(.notASpecification, message + adviceForType(parts.first)))
+      }
+      sizeNames.append(String(parts[1]))
+    }
+    return .success(Declaration(name: name, sizeNames: sizeNames))
   }
 
   /// Advice to append to the error message for a generic type parameter. Empty for other kinds of parameter.
