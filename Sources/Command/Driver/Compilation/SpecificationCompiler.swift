@@ -123,9 +123,7 @@ struct SpecificationCompiler: Sendable {
         throw CommandError(.inconclusive, "\(file.path): its package has changed during the run; run distcheck again")
       }
 
-      // Cache entries must be executable, even though this one is never run.
-      if build.kind == .ir { chmod(work.program.path, 0o700) }
-      let program = try cache.add(work, inputs: key(inputs, dialect))
+      let program = try store(work, inputs: key(inputs, dialect), isText: build.kind == .ir)
       // Log that the build had warnings. A cached program does not show them again, so CI must not keep it for its next
       // run.
       if !diagnostics.isEmpty { log("warned \(program.path)") }
@@ -194,9 +192,14 @@ struct SpecificationCompiler: Sendable {
   private func store(_ text: String, inputs: String) throws {
     let work = try cache.workFolder()
     try Data(text.utf8).write(to: work.program)
-    // Cache entries must be executable, even though this one is never run.
-    chmod(work.program.path, 0o700)
-    _ = try cache.add(work, inputs: inputs)
+    _ = try store(work, inputs: inputs, isText: true)
+  }
+
+  /// Moves the product of a work folder into the cache, and returns its new location.
+  private func store(_ work: WorkFolder, inputs: String, isText: Bool) throws -> URL {
+    // Cache entries must be executable, even those that are never run.
+    if isText { chmod(work.program.path, 0o700) }
+    return try cache.add(work, inputs: inputs)
   }
 
   // MARK: The cache key
