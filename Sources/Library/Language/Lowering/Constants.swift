@@ -99,8 +99,7 @@ extension ConstantValue {
 
   /// Reads an array, a string or a similar value. Returns nil for a finite type, or if part of the value cannot be read.
   static func ordinary(_ type: Any.Type, at address: UnsafeRawPointer, name: String = "") -> ConstantValue? {
-    guard let layout = try? Layout.of(type), layout.has(\.isOrdinary),
-      !layout.pooledTypes.contains(where: { [.existential, .ignored, .opaque].contains($0.type.form) }),
+    guard let layout = try? Layout.of(type), layout.has(\.isOrdinary), layout.isFullyReadable,
       let codec = try? ImageCodec.validated(type)
     else { return nil }
 
@@ -192,4 +191,9 @@ extension Model {
         })
     }.withSettings(of: self)
   }
+}
+
+extension Layout {
+  /// Whether every part of a value has a known type and can be read, so that the value can be rebuilt from its image.
+  var isFullyReadable: Bool { !pooledTypes.contains { [.existential, .ignored, .opaque].contains($0.type.form) } }
 }

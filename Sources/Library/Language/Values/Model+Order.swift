@@ -43,8 +43,7 @@ extension Model {
   /// The stored constants that contain a set or a dictionary, and can be rebuilt from their contents.
   private var constantsWithHashTables: [(offset: Int, codec: ImageCodec)] {
     StoredProperty.all(of: type).compactMap { property in
-      guard let layout = try? Layout.of(property.type), layout.hasHashTables,
-        !layout.pooledTypes.contains(where: { [.existential, .ignored, .opaque].contains($0.type.form) }),
+      guard let layout = try? Layout.of(property.type), layout.hasHashTables, layout.isFullyReadable,
         let codec = try? ImageCodec.validated(property.type)
       else { return nil }
       return (property.offset, codec)
