@@ -52,7 +52,17 @@ struct CheapCheck {
       if values.contains(KeyedValue(key, effect.kind == .compareAndSet ? effect.other : effect.value)) { return 1 }
       return key == operations[last].key ? 2 : 3
     }
-    let ranked = operations.indices.map { (rank($0), abs($0 - last), $0) }.sorted { $0 < $1 }.map(\.2)
+
+    // Visit the operations by their distance from the last one, so that each rank lists its nearest operations first.
+    var byRank = [[Int]](repeating: [], count: 5)
+    func add(_ index: Int) { if operations.indices.contains(index) { byRank[rank(index)].append(index) } }
+    add(last)
+    for distance in 1..<operations.count {
+      add(last - distance)
+      add(last + distance)
+    }
+    let ranked = Array(byRank.joined())
+
     // Include an operation on a second key, because the per-key check runs only on histories with several keys.
     let otherKey = ranked.first { operations[$0].key != operations[last].key }
 
