@@ -31,6 +31,8 @@ final class ModelJudge: Judge {
   private let hasMapOfStructs: Bool
   private let results: ResultCheck
   private var initial: Int = 0
+  /// The initial state of the current run, once a comparison has needed it.
+  private var initialJSON: JSON?
   /// The notes of the replies, keyed by the tracker's line numbers.
   @exclusivity(unchecked) private var notes: [Int: [String]] = [:]
   private var refuses: JSON = .null
@@ -111,7 +113,9 @@ final class ModelJudge: Judge {
   }
 
   private func completed(_ state: Int) -> JSON {
-    let first = JSON(system.shownValue(of: system.initialStates[initial]))
+    let first: JSON = initialJSON ?? JSON(system.shownValue(of: system.initialStates[initial]))
+    initialJSON = first
+
     let isPartial = reply.fields.partial != nil
     var json = decoder.completed(reply.json(state), initial: first, isPartial: isPartial)
     for case (let own?, let shown) in zip(viewDecoders, first.members.suffix(system.views.count)) {
@@ -201,6 +205,7 @@ final class ModelJudge: Judge {
 
     if isHidden.isEmpty { try learnActions() }
     try refuseLateSettings()
+    if initial != self.initial { initialJSON = .none }
     self.initial = initial
     notes = [:]
 
