@@ -5,11 +5,18 @@ import DistCheckRuntime
 
 /// Compares the `result` field of a driver's reply with the value that the specification declares with `Returns`.
 final class ResultCheck {
-  private var declared: [UInt64: (result: ActionResult, decoders: [PlainDecoder])] = [:]
+  /// A `Returns` declaration, with a decoder and a reusable buffer for each of its parameters.
+  private struct Declaration {
+    let result: ActionResult
+    let decoders: [PlainDecoder]
+    let arguments: [UnsafeRawPointer]
+  }
+
+  private var declared: [UInt64: Declaration] = [:]
   private let reply: Reply
   private let coverage: Coverage
   private let request: Reply = Reply()
-  private var arguments: [UnsafeMutableRawPointer] = []
+  private var arguments: [UnsafeRawPointer] = []
   private var evaluate: ActionResult.Evaluation?
   private var reported: JSON = .null
   /// The differences between the expected and the actual result in the most recent mismatch.
@@ -28,13 +35,17 @@ final class ResultCheck {
         throw Self.mistake(
           result, "there is no such action; the actions are \(system.actionNames.joined(separator: ", "))")
       }
-      guard declared.updateValue((result, decoders), forKey: fnv1a(result.action.utf8)) == nil else {
-        throw Self.mistake(result, "it is declared twice")
+      let key = fnv1a(result.action.utf8)
+      guard declared[key] == nil else { throw Self.mistake(result, "it is declared twice") }
+
+      let buffers = decoders.map {
+        UnsafeRawPointer(UnsafeMutableRawPointer.allocate(byteCount: $0.size, alignment: 16))
       }
+      declared[key] = Declaration(result: result, decoders: decoders, arguments: buffers)
     }
   }
 
-  deinit { for argument in arguments { argument.deallocate() } }
+  deinit { for argument in declared.values.flatMap(\.arguments) { argument.deallocate() } }
 
   private static func mistake(_ result: ActionResult, _ reason: String) -> Halt {
     .failed(.init(code: Status.notASpecification.rawValue, message: "Returns(\"\(result.action)\"): \(reason)"))
@@ -44,13 +55,16 @@ final class ResultCheck {
   ///
   /// - Returns: Whether there is something to compare.
   func expect(_ step: Step, asked: Step) throws(Halt) -> Bool {
-    guard let (result, decoders) = declared[step.actionHash] else {
+    guard let declaration = declared[step.actionHash] else {
       if reply.fields.result != nil {
         coverage.unchecked =
           coverage.unchecked ?? "\(step.action) returned a result, but the specification has no Returns for it"
       }
       return false
     }
+
+    let result = declaration.result
+    let decoders = declaration.decoders
     if step !== asked, step.arguments.count < decoders.count {
       coverage.unchecked = "a reply names \(step.action) without the arguments that are needed to check its result"
       return false
@@ -59,14 +73,14 @@ final class ResultCheck {
       throw Self.mistake(result, "\(step.title) has too few arguments")
     }
 
-    for argument in arguments { argument.deallocate() }
-    arguments = decoders.map { .allocate(byteCount: $0.size, alignment: 16) }
+    arguments = declaration.arguments
     try step.request.withUnsafeBufferPointer { line throws(Halt) in
       try request.read(UnsafeRawBufferPointer(line))
       for (index, value) in zip(decoders.indices, request.children(request.member("args", of: 0)!)) {
-        arguments[index].initializeMemory(as: UInt8.self, repeating: 0, count: decoders[index].size)
+        let argument = UnsafeMutableRawPointer(mutating: arguments[index])
+        argument.initializeMemory(as: UInt8.self, repeating: 0, count: decoders[index].size)
         do throws(PlainDecoder.Failure) {
-          try decoders[index].decode(value, of: request, to: arguments[index], isNew: true)
+          try decoders[index].decode(value, of: request, to: argument, isNew: true)
         } catch {
           let reason = "in \(step.title), \(error.reason)"
           throw step === asked ? Self.mistake(result, reason) : .malformed(reason)
@@ -82,7 +96,7 @@ final class ResultCheck {
 
   /// Whether the reported result is the specified one. This runs code of the specification, which may trap.
   func agrees(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool {
-    let expected = evaluate!(before, after, arguments.map { UnsafeRawPointer($0) })
+    let expected = evaluate!(before, after, arguments)
     let found = expected.differences(from: reported, at: "result", isWhole: true)
     if !found.isEmpty { differences = found }
     return found.isEmpty
