@@ -217,10 +217,10 @@ struct Primitives {
       add("Bounded.\(sign)=") { call in try call.update(0) { try call.checked(operation($0.term, call[1].term)) } }
     }
 
-    for (name, index) in [("min", 0), ("max", 1)] {
+    for (name, choose) in [("min", Term.lesser), ("max", Term.greater)] {
       term("Swift.\(name)(_:_:)") { call in
         try call.requireNumber(call.types[0])
-        return try call[0].term.isAtMost(call[1].term).choose(call[index].term, else: call[1 - index].term)
+        return try choose(call[0].term, call[1].term)
       }
     }
 
