@@ -1,4 +1,5 @@
 import DistCheckFormulas
+import DistCheckKernel
 
 /// An atomic condition on a state, with placeholders (*holes*) for variables: `s.votes[_].contains(_)`.
 struct Atom {
@@ -68,5 +69,10 @@ extension Terms {
   /// Joins up to eight bytes into a little-endian number.
   func number(of bytes: [Term]) -> Term {
     bytes.isEmpty ? constant(0, 8) : bytes.dropFirst().reduce(bytes[0]) { concatenate($0, $1) }
+  }
+
+  /// The number of elements in a list, as a 16-bit term.
+  func length(of list: Layout.List, in bytes: [Term]) -> Term {
+    number(of: Array(bytes[list.countOffset...].prefix(2)))
   }
 }

@@ -112,7 +112,7 @@ struct MessageKind {
     let first = phrase.holes.count
     func matches(_ values: [Int], _ state: [Term]) -> [Term] {
       let bytes = phrase.value(values, state).bytes
-      let count = terms.number(of: Array(bytes[list.countOffset...].prefix(2)))
+      let count = terms.length(of: list, in: bytes)
       return (0..<list.capacity).map { slot in
         let message = Array(bytes[list.offset(of: slot)...].prefix(list.element.size))
         let equations = zip(fields, values[first...]).map { read, ordinal in

@@ -138,7 +138,7 @@ extension Phrases {
   }
 
   private func listTests(_ phrase: Phrase, _ list: Layout.List) -> [Atom] {
-    let count = { [terms] (bytes: [Term]) in terms.number(of: Array(bytes[list.countOffset...].prefix(2))) }
+    let count = { [terms] (bytes: [Term]) in terms.length(of: list, in: bytes) }
     let isEmpty = test(phrase, { _ in ".isEmpty" }) { [terms] in terms.equal(count($1), terms.constant(0, 16)) }
     guard list.isOrdered, case .ordinal = list.element.kind, let sort = sort(of: list.element) else { return [isEmpty] }
     let hole = phrase.holes.count
@@ -178,7 +178,7 @@ extension Phrases {
     var length = phrase.part(".count", layout, at: 0)
     let count: ([Term]) -> Term
     switch phrase.layout.kind {
-    case .list(let list): count = { [terms] in terms.number(of: Array($0[list.countOffset...].prefix(2))) }
+    case .list(let list): count = { [terms] in terms.length(of: list, in: $0) }
     case .subset: count = { [terms] in terms.count(.population, terms.number(of: $0)) }
     default: return nil
     }

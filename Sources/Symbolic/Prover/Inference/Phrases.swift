@@ -67,7 +67,7 @@ struct Phrases {
       relations.flatMap { phrase, _ -> [Term] in
         guard case .list(let list) = phrase.layout.kind, list.capacity > limit else { return [] }
         return combinations(phrase.holes.map { sorts[$0].values.count }).map { holes in
-          let count = terms.number(of: Array(phrase.value(holes, state).bytes[list.countOffset...].prefix(2)))
+          let count = terms.length(of: list, in: phrase.value(holes, state).bytes)
           return terms.less(count, terms.constant(UInt64(limit + 1), 16))
         }
       })
