@@ -135,20 +135,7 @@ final class AnySizeProof {
 
   private func decide(expectingViolation: Bool) async throws -> ProofReport {
     let goals = system.claims.filter { $0.kind == .property }
-    guard !goals.isEmpty else {
-      throw CommandError(
-        .usage, "\(chosen.title): there is nothing to prove for all sizes; add an Always or Step property")
-    }
-    guard !system.openSizes.isEmpty else {
-      throw CommandError(
-        .usage,
-        """
-        \(chosen.title): the specification has no size parameter; declare one, as in struct \
-        \(chosen.model.specification)<let nodes: Int>, and use it in ID<Nodes, nodes>
-        """
-      )
-    }
-
+    try requireProvable(goals)
     guard let induction = try GenericInduction(system, isStopped: isStopped) else {
       throw CommandError(.internalError, SolverLibrary.absence)
     }
@@ -179,11 +166,7 @@ final class AnySizeProof {
         continue
       } catch is GenericInduction.Hesitation {
         if !needsLemma { summary.obstacles = [text(induction.pending!)] }
-        // Z3 is slowest on false claims, which a search at the next sizes often refutes at once.
-        try await searchLonger(at: system.start)
-        let larger = [1, 2].map { system.start.merging([system.openSizes[0]: $0], uniquingKeysWith: +) }
-        for sizes in larger where violation == nil { try await sample(at: sizes) }
-        if searched.contains(openPart(of: larger[1])) { try await searchLonger(at: larger[1]) }
+        try await searchNextSizes()
         continue
       }
 
@@ -195,22 +178,14 @@ final class AnySizeProof {
       if isStopped(), !summary.obstacles.isEmpty, result.gaps[0].sizes == nil { break }
 
       let gaps = result.gaps[...end]
-      summary.obstacles = gaps.prefix(3).enumerated().map { ($0 == 0 ? "" : "without that: ") + text($1) }
-      summary.obstacles.insert(contentsOf: try induction.counterexample(for: gaps[0]).map { "  " + $0 }, at: 1)
-      needsLemma = gaps[0].sizes != nil && gaps[0].action != nil && gaps[0].claim.kind != .inferred
+      try noteObstacles(gaps, induction)
       let failed = (Array(gaps) + result.gaps.filter { $0.sizes != nil || !isStopped() }).map(\.claim.name)
       promising = goals.map(\.name).filter { !failed.contains($0) }
 
       // Blame the first lemma that has a gap, because later gaps may be caused by losing that lemma.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
-        try await sample(at: failing)
-        // A lemma can break at a smaller size than the property does, so also try at least the model's sizes.
-        let larger = failing.merging(system.start, uniquingKeysWith: max)
-        if violation == nil { try await sample(at: larger) }
-        // Few random walks find two quorums among many nodes, so large sizes need the optimised build.
-        let isLarge = larger.contains { $1 > system.start[$0]! + 1 }
-        if isLarge || chosen.model.isOnlyProved == true { try await searchLonger(at: larger) }
+        try await searchForViolation(near: failing)
       }
 
       if try rejectFalseLemmas(induction) {
@@ -246,6 +221,52 @@ final class AnySizeProof {
         "\(counted(rejected.count, "inferred lemma")) could not be proved for all sizes; the last one was \(last)")
     }
     return fixedReport ?? report(goals, .unanswered, induction)
+  }
+
+  /// Throws a usage error unless there is a property to prove and a size to prove it for.
+  private func requireProvable(_ goals: [GenericSystem.Claim]) throws {
+    guard !goals.isEmpty else {
+      throw CommandError(
+        .usage, "\(chosen.title): there is nothing to prove for all sizes; add an Always or Step property")
+    }
+    guard !system.openSizes.isEmpty else {
+      throw CommandError(
+        .usage,
+        """
+        \(chosen.title): the specification has no size parameter; declare one, as in struct \
+        \(chosen.model.specification)<let nodes: Int>, and use it in ID<Nodes, nodes>
+        """
+      )
+    }
+  }
+
+  /// Searches at the model's sizes and just above them. Z3 is slowest on false claims, which such a search often
+  /// refutes at once.
+  private func searchNextSizes() async throws {
+    try await searchLonger(at: system.start)
+    let larger = [1, 2].map { system.start.merging([system.openSizes[0]: $0], uniquingKeysWith: +) }
+    for sizes in larger where violation == nil { try await sample(at: sizes) }
+    if searched.contains(openPart(of: larger[1])) { try await searchLonger(at: larger[1]) }
+  }
+
+  /// Searches for a run that violates a property, given the sizes of a counterexample to induction.
+  private func searchForViolation(near failing: Sizes) async throws {
+    try await sample(at: failing)
+
+    // A lemma can break at a smaller size than the property does, so also try at least the model's sizes.
+    let larger = failing.merging(system.start, uniquingKeysWith: max)
+    if violation == nil { try await sample(at: larger) }
+
+    // Few random walks find two quorums among many nodes, so large sizes need the optimised build.
+    let isLarge = larger.contains { $1 > system.start[$0]! + 1 }
+    if isLarge || chosen.model.isOnlyProved == true { try await searchLonger(at: larger) }
+  }
+
+  /// Records why the proof has failed so far, in case no later attempt succeeds.
+  private func noteObstacles(_ gaps: ArraySlice<GenericInduction.Gap>, _ induction: GenericInduction) throws {
+    summary.obstacles = gaps.prefix(3).enumerated().map { ($0 == 0 ? "" : "without that: ") + text($1) }
+    summary.obstacles.insert(contentsOf: try induction.counterexample(for: gaps[0]).map { "  " + $0 }, at: 1)
+    needsLemma = gaps[0].sizes != nil && gaps[0].action != nil && gaps[0].claim.kind != .inferred
   }
 
   func prove(_ induction: GenericInduction, until end: ContinuousClock.Instant, allWritten: Bool = false) throws
