@@ -30,6 +30,19 @@ struct OperationRecords {
     var completion: String
   }
 
+  /// How an operation ended. `Record` explains the properties that it shares with this type.
+  private struct Status {
+    var outcome: String
+    /// The error message, if it is the operation's reply.
+    var answer: String?
+    var unknownError: String?
+    var unconfirmed: String?
+    /// Whether the operation is a conditional update with `ok: false`.
+    var isRefused: Bool = false
+    /// The value for `Record.answer`.
+    var doubtful: (function: Function, flag: Bool, completion: String)?
+  }
+
   /// The members of an object, keyed by their names in lower case and without `_` and `-`.
   struct Members {
     private var all: [String: (name: String, value: EventText.Value?)] = [:]
@@ -55,6 +68,8 @@ struct OperationRecords {
   static let returns: [String] = ["return", "end", "complete", "finish", "ret"].flatMap { stem in
     suffixes.map { stem + $0 }
   }
+  /// The fields that can put an operation's success in doubt: two for error messages, and then the flags.
+  private static let doubts: [String] = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
   private static let outcomes: [String: String] = [
     "ok": "ok", "success": "ok", "fail": "fail", "info": "info", "unknown": "info", "timeout": "info", "error": "info",
   ]
@@ -112,17 +127,8 @@ struct OperationRecords {
     guard record.name(Self.calls) ?? record.name(Self.returns + ["input", "output", "f", "op"]) != nil else {
       return false
     }
-    let request = record[["input"]]
-    let reply = record[["output", "result"]]
-    let input = Members(event, request)
-    let output = Members(event, reply)
-    func field(_ field: ReadingOptions.Field) -> EventText.Value? {
-      input[names[field]!] ?? record[names[field]!.filter { field != .value || $0 != "result" && $0 != "output" }]
-    }
-    func member(_ name: String, _ value: EventText.Value?) -> String {
-      value.map { ",\"\(name)\":\(event.json($0))" } ?? ""
-    }
-    func isFalse(_ flag: EventText.Value) -> Bool { event.truth(flag) == false }
+
+    let fields = RecordFields(event, record, names: names, builder)
     func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
 
     guard let call = try time(record[Self.calls], event, builder) else {
@@ -130,170 +136,226 @@ struct OperationRecords {
     }
     let end = try time(record[Self.returns], event, builder).flatMap { $0 <= 0 && call > 0 ? nil : $0 } ?? .max
     guard call <= end else { throw fail("the operation returns before it is called") }
-
-    let isWhole = builder.workload == .object
-    guard field(.f) != nil || isWhole else {
+    guard fields.field(.f) != nil || fields.isWhole else {
       throw fail("the record has no field for the operation name; pass --field f=NAME")
     }
-    let name = field(.f).map(event.shown) ?? "call"
-    let function = isWhole ? nil : Function(named: builder.options.functions[name] ?? name)
 
-    let recorded = (output[names[.type]!] ?? record[names[.type]!]).map { event.shown($0).lowercased() }
-    let status = recorded ?? "ok"
-    guard var outcome = Self.outcomes[status] ?? (isWhole ? "ok" : nil) else {
-      throw fail(
-        "the status \"\(status.prefix(40))\" is not one of \(Self.outcomes.keys.sorted().joined(separator: ", "))")
+    let status = try readStatus(fields, hasReturned: end != .max, builder)
+    let argument = fields.argument
+    let result = try readResult(fields, argument: argument, status, hasReturned: end != .max, builder)
+    if records.count < 100 { noteUnusedFields(fields) }
+    if fields.reply.map(event.kind) == .object { hasZeroValues = true }
+
+    // A read has no argument, although Go writes a zero value for each field that a request does not use.
+    let invocation = fields.member("value", fields.function?.returnsValue == true ? nil : argument)
+    let completion = completionMembers(fields, status, result: result)
+    records.append(
+      Record(
+        client: record[names[.process]!].map(event.shown), line: event.line, call: call, end: end,
+        outcome: status.outcome, unconfirmed: status.unconfirmed, answer: status.doubtful,
+        unknownError: status.unknownError, invocation: fields.common + invocation,
+        completion: fields.common + completion))
+    return true
+  }
+
+  /// Determines how an operation ended, from its status, its error and its flags.
+  private mutating func readStatus(_ fields: RecordFields, hasReturned: Bool, _ builder: HistoryBuilder)
+    throws(LogError) -> Status
+  {
+    let recorded = (fields.output[names[.type]!] ?? fields.record[names[.type]!]).map {
+      fields.event.shown($0).lowercased()
+    }
+    let word = recorded ?? "ok"
+    guard let outcome = Self.outcomes[word] ?? (fields.isWhole ? "ok" : nil) else {
+      let known = Self.outcomes.keys.sorted().joined(separator: ", ")
+      throw builder.error("the status \"\(word.prefix(40))\" is not one of \(known)", fields.event.line)
     }
 
-    let doubts = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
-    func text(_ name: String) -> String? {
-      [output[[name]], record[[name]]].compactMap { $0.map(event.shown) }.first { !Self.isZero($0) }
-    }
-    let error = text("error") ?? text("err") ?? (builder.service == .etcd ? text("clienterror") : nil)
-    var answer: String?
-    var unknownError: String?
-    if let error, end != .max {
-      // The status "error" does not determine the outcome, which depends on what the error is.
-      let stated = status == "error" ? nil : recorded.flatMap { Self.outcomes[$0] }
-      switch role(of: error, function, statedOutcome: stated, builder) {
-      // A user-defined type normally receives errors as replies. With the status "error", an unrecognised error may
-      // instead mean that the call itself failed, so ask the user.
-      case .answer
-      where isWhole && builder.service == nil && status == "error" && ErrorMeaning(of: error, builder.options) == nil:
-        if !builder.options.allowedGaps.contains(.unknownErrors) { untestedErrors.append(error) }
-      // Ignore the error if the record has the status "ok" and a value.
-      case .answer where stated == "ok" && !isWhole && names[.value]!.contains(where: { text($0) != nil }): break
-      case .answer:
-        answer = error
-        outcome = isWhole ? "ok" : "fail"
-        if isWhole, builder.service == nil { firstAnswer = firstAnswer ?? error }
-      case .outcome(let implied): outcome = stated ?? implied
-      case .unknown:
-        outcome = stated ?? "info"
-        if isWhole { untestedErrors.append(error) } else { unknownError = error }
-      }
-    }
+    var status = Status(outcome: outcome)
+    let error =
+      fields.text("error") ?? fields.text("err") ?? (builder.service == .etcd ? fields.text("clienterror") : nil)
+    if let error, hasReturned { apply(error: error, to: &status, recorded: recorded, fields, builder) }
 
     // If the operation returns a value, a numeric timeout other than 1 is a configured duration, not a sign of failure.
-    let isFlagged = doubts[2...].contains {
-      text($0).map { $0 == "1" || $0.first?.isNumber != true || function?.returnsValue != true } == true
+    let returnsValue = fields.function?.returnsValue == true
+    let isFlagged = Self.doubts[2...].contains {
+      fields.text($0).map { $0 == "1" || $0.first?.isNumber != true || !returnsValue } == true
     }
-    if outcome == "ok" || answer != nil,
-      end == .max || isFlagged || builder.service == .etcd && reply == nil && answer == nil
+    let lacksReply = builder.service == .etcd && fields.reply == nil && status.answer == nil
+    if status.outcome == "ok" || status.answer != nil, !hasReturned || isFlagged || lacksReply {
+      status.outcome = "info"
+      status.answer = nil
+    }
+    if isFlagged { status.unknownError = nil }
+
+    if !fields.isWhole, status.outcome == "ok",
+      let flag = fields.output[["ok", "success"]] ?? fields.record[["ok", "success"]]
     {
-      outcome = "info"
-      answer = nil
+      apply(successFlag: flag, to: &status, fields, builder)
     }
-    if isFlagged { unknownError = nil }
+    return status
+  }
 
-    var unconfirmed: String?
-    var isRefused = false
-    var doubtful: (function: Function, flag: Bool, completion: String)?
-    let common = "\"f\":\(JSON.string(name))" + member("key", field(.key)) + member("final", field(.final))
-    if !isWhole, outcome == "ok", let flag = output[["ok", "success"]] ?? record[["ok", "success"]] {
-      let isConditional = function?.isConditional == true
-      isRefused = isConditional && isFalse(flag)
-      if !isFalse(flag) {
-        if !isConditional { confirmed.insert(name) }
-      } else if output.name(doubts) ?? record.name(doubts) == nil {
-        // `ok: false` alone does not rule out that the operation took effect, so its outcome is unknown.
-        outcome = "info"
-        bareRefusal = bareRefusal ?? event.line
-      } else if !isConditional {
-        outcome = "fail"
-        unconfirmed = name
-      }
-      if let function, !builder.options.acknowledged.contains("\(function.name)"), !isConditional || outcome == "info",
-        function.returnsValue || Answers.functions.contains(function)
-      {
-        doubtful = (function, !isFalse(flag), common + member("value", function.returnsValue ? nil : flag))
-      }
+  /// Decides whether an error is the operation's reply or a sign that the call failed.
+  ///
+  /// - Parameter recorded: The record's status field in lower case, if there is one.
+  private mutating func apply(
+    error: String, to status: inout Status, recorded: String?, _ fields: RecordFields, _ builder: HistoryBuilder
+  ) {
+    // The status "error" does not determine the outcome, which depends on what the error is.
+    let stated = recorded == "error" ? nil : recorded.flatMap { Self.outcomes[$0] }
+    switch role(of: error, fields.function, statedOutcome: stated, builder) {
+    // A user-defined type normally receives errors as replies. With the status "error", an unrecognised error may
+    // instead mean that the call itself failed, so ask the user.
+    case .answer
+    where fields.isWhole && builder.service == nil && recorded == "error"
+      && ErrorMeaning(of: error, builder.options) == nil:
+      if !builder.options.allowedGaps.contains(.unknownErrors) { untestedErrors.append(error) }
+    // Ignore the error if the record has the status "ok" and a value.
+    case .answer where stated == "ok" && !fields.isWhole && names[.value]!.contains(where: { fields.text($0) != nil }):
+      break
+    case .answer:
+      status.answer = error
+      status.outcome = fields.isWhole ? "ok" : "fail"
+      if fields.isWhole, builder.service == nil { firstAnswer = firstAnswer ?? error }
+    case .outcome(let implied): status.outcome = stated ?? implied
+    case .unknown:
+      status.outcome = stated ?? "info"
+      if fields.isWhole { untestedErrors.append(error) } else { status.unknownError = error }
     }
+  }
 
-    var argument =
-      isWhole ? request ?? field(.value) : field(.value) ?? request.flatMap { event.kind($0) == .object ? nil : $0 }
-    var result =
-      reply
-      ?? (isWhole || function?.returnsValue == true && record.name(["input", "output", "result"]) != nil
-        ? nil : argument)
-
-    if !isWhole, let reply, event.kind(reply) == .object {
-      let known = names[.value]! + names[.type]! + doubts + ["ok", "success", "exists", "found", "key"]
-      result = output[["exists", "found"]].map(isFalse) == true ? nil : output[names[.value]!]
-      if [.contains, .remove, .delete].contains(function) { result = output[["exists", "found"]] ?? result }
-      if function?.returnsValue == true, outcome == "ok" || unconfirmed != nil, output.name(names[.value]!) == nil,
-        let other = output.others(than: known).min()
-      {
-        throw fail(
-          "the output has no value field; if \(other) holds the value, rename it or pass --field value=\(other)")
-      }
-      if let key = output[["key"]].map(event.shown), !Self.isZero(key), field(.key).map(event.shown) ?? key != key {
-        throw fail("the reply has a different key from the request")
-      }
-      if output[["exists", "found"]].map(isFalse) == true, function?.returnsValue == true, outcome == "ok",
-        output[names[.value]!].map({ Self.isZero(event.shown($0)) }) == false
-      {
-        gaps.note("the reply in line \(event.line) has a value, but also says that nothing was found")
-      }
-      let others = output.others(than: known).filter { !builder.options.ignored.contains($0) }
-      unused.formUnion(others)
-      for other in others.sorted() where outcome == "ok" {
-        let mayRefuse = function.map(Answers.functions.contains) == true
-        guard
-          text(Members.plain(other)) != nil || mayRefuse && output[[Members.plain(other)]].map(event.isFalse) == true
-        else { continue }
-        gaps.note(
-          "the field \(other) of the reply in line \(event.line) is not checked; "
-            + "pass --ignore \(other), or use --object", acceptedBy: .init("--ignore", other))
-      }
+  /// Interprets the field `ok` or `success`, which can be either the operation's status or its result.
+  private mutating func apply(
+    successFlag flag: EventText.Value, to status: inout Status, _ fields: RecordFields, _ builder: HistoryBuilder
+  ) {
+    let function = fields.function
+    let isConditional = function?.isConditional == true
+    status.isRefused = isConditional && fields.isFalse(flag)
+    if !fields.isFalse(flag) {
+      if !isConditional { confirmed.insert(fields.name) }
+    } else if fields.output.name(Self.doubts) ?? fields.record.name(Self.doubts) == nil {
+      // `ok: false` alone does not rule out that the operation took effect, so its outcome is unknown.
+      status.outcome = "info"
+      bareRefusal = bareRefusal ?? fields.event.line
+    } else if !isConditional {
+      status.outcome = "fail"
+      status.unconfirmed = fields.name
     }
 
-    // Go writes a zero value for each field that a request does not use.
-    if function?.returnsValue == true {
-      argument = nil
-      if end == .max, let result, !Self.isZero(event.shown(result)) {
-        gaps.note("the record in line \(event.line) has a result, but no return time")
-      }
-      if outcome == "ok", result != nil, let chosen = builder.options.fields[.value],
-        case let name = [Members.plain(chosen)],
-        case let source = reply == nil ? record : output, source.name(name) != nil, source[name] == nil
-      {
-        // Without a separate reply object, the null could be either the result of the read or its empty argument.
-        guard reply != nil else {
-          throw fail(
-            "\(chosen) is null, but another field has a value; rename the field that holds the result to \"output\"")
-        }
-        result = nil
-      }
+    if let function, !builder.options.acknowledged.contains("\(function.name)"),
+      !isConditional || status.outcome == "info",
+      function.returnsValue || Answers.functions.contains(function)
+    {
+      status.doubtful = (
+        function, !fields.isFalse(flag), fields.common + fields.member("value", function.returnsValue ? nil : flag)
+      )
+    }
+  }
+
+  /// The value that an operation returned, if any.
+  private mutating func readResult(
+    _ fields: RecordFields, argument: EventText.Value?, _ status: Status, hasReturned: Bool, _ builder: HistoryBuilder
+  ) throws(LogError) -> EventText.Value? {
+    let event = fields.event
+    let returnsValue = fields.function?.returnsValue == true
+    var result = fields.reply
+    if let reply = fields.reply {
+      if !fields.isWhole, event.kind(reply) == .object { result = try readReplyObject(fields, status, builder) }
+    } else if !fields.isWhole, !returnsValue || fields.record.name(["input", "output", "result"]) == nil {
+      result = argument
+    }
+    guard returnsValue, let value = result else { return result }
+
+    if !hasReturned, !Self.isZero(event.shown(value)) {
+      gaps.note("the record in line \(event.line) has a result, but no return time")
     }
 
-    if records.count < 100 {
-      let known =
-        names.values.joined() + Self.calls + Self.returns + doubts + ["input", "output", "result", "ok", "success"]
-      unused.formUnion(record.others(than: known) + (isWhole ? [] : input.others(than: known)))
-      otherFields.formUnion(record.others(than: known + ["time", "index", "process", "type", "f", "key", "final"]))
+    // If the field that the user has named is null, a value in another field is not the result.
+    guard status.outcome == "ok", let chosen = builder.options.fields[.value] else { return value }
+    let name = [Members.plain(chosen)]
+    let source = fields.reply == nil ? fields.record : fields.output
+    guard source.name(name) != nil, source[name] == nil else { return value }
+
+    // Without a separate reply object, the null could be either the result of the read or its empty argument.
+    guard fields.reply != nil else {
+      throw builder.error(
+        "\(chosen) is null, but another field has a value; rename the field that holds the result to \"output\"",
+        event.line)
+    }
+    return nil
+  }
+
+  /// Finds the result among the fields of a reply, and notes the fields that are left unchecked.
+  private mutating func readReplyObject(_ fields: RecordFields, _ status: Status, _ builder: HistoryBuilder)
+    throws(LogError) -> EventText.Value?
+  {
+    let event = fields.event
+    let output = fields.output
+    let function = fields.function
+    func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
+
+    let known = names[.value]! + names[.type]! + Self.doubts + ["ok", "success", "exists", "found", "key"]
+    var result = output[["exists", "found"]].map(fields.isFalse) == true ? nil : output[names[.value]!]
+    if [.contains, .remove, .delete].contains(function) { result = output[["exists", "found"]] ?? result }
+
+    if function?.returnsValue == true, status.outcome == "ok" || status.unconfirmed != nil,
+      output.name(names[.value]!) == nil,
+      let other = output.others(than: known).min()
+    {
+      throw fail(
+        "the output has no value field; if \(other) holds the value, rename it or pass --field value=\(other)")
+    }
+    if let key = output[["key"]].map(event.shown), !Self.isZero(key), fields.field(.key).map(event.shown) ?? key != key
+    {
+      throw fail("the reply has a different key from the request")
+    }
+    if output[["exists", "found"]].map(fields.isFalse) == true, function?.returnsValue == true, status.outcome == "ok",
+      output[names[.value]!].map({ Self.isZero(event.shown($0)) }) == false
+    {
+      gaps.note("the reply in line \(event.line) has a value, but also says that nothing was found")
     }
 
-    if reply.map(event.kind) == .object { hasZeroValues = true }
-    var completion = isRefused ? #","value":false"# : member("value", result)
-    if let answer = answer.map(JSON.string) {
-      if !isWhole {
+    let others = output.others(than: known).filter { !builder.options.ignored.contains($0) }
+    unused.formUnion(others)
+    for other in others.sorted() where status.outcome == "ok" {
+      let mayRefuse = function.map(Answers.functions.contains) == true
+      guard
+        fields.text(Members.plain(other)) != nil
+          || mayRefuse && output[[Members.plain(other)]].map(event.isFalse) == true
+      else { continue }
+      gaps.note(
+        "the field \(other) of the reply in line \(event.line) is not checked; "
+          + "pass --ignore \(other), or use --object", acceptedBy: .init("--ignore", other))
+    }
+    return result
+  }
+
+  private mutating func noteUnusedFields(_ fields: RecordFields) {
+    let known =
+      names.values.joined() + Self.calls + Self.returns + Self.doubts + ["input", "output", "result", "ok", "success"]
+    unused.formUnion(fields.record.others(than: known) + (fields.isWhole ? [] : fields.input.others(than: known)))
+    otherFields.formUnion(
+      fields.record.others(than: known + ["time", "index", "process", "type", "f", "key", "final"]))
+  }
+
+  /// The JSON members that only the completion event has, each preceded by a comma.
+  private func completionMembers(_ fields: RecordFields, _ status: Status, result: EventText.Value?) -> String {
+    var completion = status.isRefused ? #","value":false"# : fields.member("value", result)
+    if let answer = status.answer.map(JSON.string) {
+      if !fields.isWhole {
         completion = #","error":\#(answer)"#
-      } else if output.name(["error", "err", "clienterror"]) == nil {
+      } else if fields.output.name(["error", "err", "clienterror"]) == nil {
         completion = #","value":{"error":\#(answer)}"#
       }
     }
 
-    for name in otherFields where !isWhole {
-      if let value = record[[Members.plain(name)]] { completion += ",\(JSON.string(name)):\(event.json(value))" }
+    for name in otherFields where !fields.isWhole {
+      if let value = fields.record[[Members.plain(name)]] {
+        completion += ",\(JSON.string(name)):\(fields.event.json(value))"
+      }
     }
-
-    records.append(
-      Record(
-        client: record[names[.process]!].map(event.shown), line: event.line, call: call, end: end, outcome: outcome,
-        unconfirmed: unconfirmed, answer: doubtful, unknownError: unknownError,
-        invocation: common + member("value", argument), completion: common + completion))
-    return true
+    return completion
   }
 
   /// A copy of the records in which each unrecognised error is a definite failure with that error. Nil if there are no
