@@ -167,6 +167,7 @@ public final class FaultLimits: @unchecked Sendable {
         }
         return next
       }
+      // Calling `action.firstEnabled` instead would add reference counting to this hot path.
       func firstEnabled(from first: Int) -> Int {
         var full = buffer.pointee
         full.room = 0
