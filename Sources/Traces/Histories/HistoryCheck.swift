@@ -1,4 +1,5 @@
 import DistCheckLogs
+import DistCheckSystem
 
 /// Finds out which models of a lattice a history satisfies, with as few checks as the implications allow.
 ///

@@ -1,4 +1,5 @@
 import DistCheckLogs
+import DistCheckSystem
 
 extension HistoryReport {
   /// How long to wait for the remaining checks before printing a violation that has already been found.

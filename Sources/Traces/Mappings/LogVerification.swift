@@ -5,6 +5,7 @@ import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
+import DistCheckSystem
 
 /// Runs one pass over a log's files, and builds the report. `LineVerification` or `ProcessVerification` does the actual
 /// checking.

@@ -1,5 +1,3 @@
-import DistCheckSystem
-
 /// Enforces a search's memory limit, by monitoring the growth of the process's resident memory.
 package struct MemoryGuard {
   private let most: Int
