@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Each value of `slip` is one misuse, which compiles.
+/// Each value of `slip` selects one mistake that the compiler accepts, and that distcheck must report.
 struct Misuses: Specification {
   typealias Node = ID<Nodes, 2>
   var slip = 0

@@ -150,7 +150,7 @@ struct Polling: Specification {
   }
 }
 
-/// A writer counts to 3, and a watcher adds up what it hears.
+/// A writer stores 1, 2 and 3, and a watcher appends each value that it receives to `digits`.
 struct Watching<let history: Int>: Specification {
   typealias Database = WatchedStore<Single, 1, Int, 1, history>
   var isDurable = true
@@ -191,7 +191,7 @@ struct Watching<let history: Int>: Specification {
   }
 }
 
-/// Two writes in one step change a version, although its rank stays. So fairness does not force the other step.
+/// Writing twice counts as a change although the counter keeps its rank, so fairness does not force "end".
 struct Versions: Specification {
   struct State: Variables { var version = Counter(), isDone = false }
   var actions: Actions<State> {
@@ -202,7 +202,7 @@ struct Versions: Specification {
   static var models: Models { Model("two writes", Versions()).expects(.violates("done")) }
 }
 
-/// A late read, with each reason not to drop it. These lie behind a combination lock, which no random walk opens.
+/// A late read request. Each `Twist` is an obstacle to dropping it, hidden too deep for random walks to find.
 struct LateRead: Specification {
   enum Twist { case none, effect, counter, trap, count, step, refusal, deadlock, violation, overflow }
   var twist = Twist.none, transport = Transport.unordered
@@ -247,7 +247,7 @@ struct LateRead: Specification {
   }
 }
 
-/// Its handlers have more actions and more fairness than in aa9174d5, whose replay tokens must still work.
+/// Replay tokens from 0.4.1 must still work, although these handlers now have more actions and fairness conditions.
 struct Booking: Specification {
   struct State: Variables {
     var client = Single.Processes<NoLocals>(), server = Single.Processes<NoLocals>()

@@ -2,7 +2,7 @@ import DistCheck
 
 typealias Node = ID<Nodes, 2>
 
-/// A second write overtakes the first only on another connection.
+/// A second write can overtake the first only if it uses a different connection.
 struct Connections: Specification {
   var reconnects = false, crashes = Crashes.never
   struct State: Variables {
@@ -23,7 +23,7 @@ struct Connections: Specification {
   }
 }
 
-/// A service whose guards address its replicas has no order across them.
+/// Guards route each request to one replica. Requests to different replicas can be reordered, even with `.fifo`.
 struct Guarded: Specification {
   var second: Node = 0
   struct State: Variables {
@@ -55,7 +55,7 @@ struct Guarded: Specification {
   }
 }
 
-/// Callers of two roles, and a handler that calls a database.
+/// Two roles call the same method, whose handler calls a database in turn.
 struct Chain: Specification {
   var isDaemon = true, retries = false
   struct Locals: Variables { var value: Int? }
@@ -132,7 +132,7 @@ struct Control: Specification {
   }
 }
 
-/// Without delays, a round of pings misses only the dead. Their requests must not pile up.
+/// Without delay faults, only crashed nodes fail to answer a ping. Requests to those nodes must not pile up.
 struct Detector: Specification {
   struct Locals: Variables { var pongs = Node.Answers<Void>() }
   struct State: Variables {
@@ -150,7 +150,7 @@ struct Detector: Specification {
   static var models: Models { Model("detector", Detector()).faults([.crash: 1]) }
 }
 
-/// Nobody replies, so only the other thread keeps this from a deadlock.
+/// The call never gets a reply, so the process would deadlock if its second thread did not cancel the call.
 struct Cancellation: Specification {
   struct Locals: Variables { var isCancelled = false }
   struct State: Variables { var p = Single.Processes<Locals>(), ping = Method<Node, 2, Void, Void>() }

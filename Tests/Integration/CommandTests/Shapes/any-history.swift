@@ -1,9 +1,9 @@
 import DistCheck
 
-/// Every history of a register: clients ask what they like, and are told anything. `history.py` counts the linearizable
-/// ones by the definition, and drives random ones through this specification.
+/// Generates every history of a register: clients send any request, and get any response. `history.py` counts the
+/// linearizable histories directly from the definition, and also runs random histories through this specification.
 struct AnyRegister<let clients: Int, let values: Int>: Specification {
-  /// If more than 0, states are whole histories of so many events at most.
+  /// If positive, each state records its whole history, which is limited to this many events.
   var maxEvents = 0
 
   enum Person {}
@@ -64,10 +64,10 @@ struct AnyRegister<let clients: Int, let values: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // What `history.py count 2 2 6` and `history.py count 3 2 5` count.
+    // The expected counts come from `history.py count 2 2 6` and `history.py count 3 2 5`.
     Model("two clients, six events", AnyRegister<2, 2>(maxEvents: 6)).expects(.holds, distinctStates: 5_447)
     Model("three clients, five events", AnyRegister<3, 2>(maxEvents: 5)).expects(.holds, distinctStates: 13_774)
-    // What `history.py states` counts.
+    // The expected counts come from `history.py states`.
     Model("two clients", AnyRegister<2, 2>()).expects(.holds, distinctStates: 128)
     Model("three values", AnyRegister<2, 3>()).expects(.holds, distinctStates: 570)
     Model("three clients", AnyRegister<3, 2>()).expects(.holds, distinctStates: 2_184)

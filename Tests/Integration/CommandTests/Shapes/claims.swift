@@ -1,7 +1,7 @@
 import DistCheck
 extension Sequence { func tally(_ test: (Element) -> Bool) -> Int { count(where: test) } }
 
-/// Each twist is a way to a false or overstated proof for all sizes. `AnySizeClaimTests` runs them.
+/// Each `Twist` could mislead `prove --any-size` into a false or overstated claim. `AnySizeClaimTests` runs them.
 struct Claims<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   typealias Tick = Bounded<0, nodes>

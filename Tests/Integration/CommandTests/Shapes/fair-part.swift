@@ -1,6 +1,6 @@
 import DistCheck
 
-// Fairness of a part of an action, for each way of choosing its parameters, beside the same said with two actions.
+// Tests `.fair`, which limits fairness to some of an action's steps. The model "split" uses two actions instead.
 
 struct Mail<let n: Int>: Specification {
   typealias Node = ID<Mail, n>
@@ -87,7 +87,7 @@ struct Mail<let n: Int>: Specification {
   }
 }
 
-/// A lamp that is switched by an action of two parameters, and by one over what an optional holds.
+/// Tests `.fair` on an action with two parameters, and on an action whose parameter comes from an optional.
 struct Lamp: Specification {
   var isOnlyOn = true
 

@@ -1,7 +1,7 @@
 import DistCheck
 
-// Two actions that are enabled by turns, while a third goes round between them forever. Weak fairness of each alone asks
-// for nothing; of both together it asks for one of them.
+// "Turn" can run forever, enabling the two "Leave" actions alternately. Weak fairness of each "Leave" action forces
+// neither to run, but weak fairness of the two as a group forces one of them to run.
 
 struct Turns: Specification {
   var isTogether = true

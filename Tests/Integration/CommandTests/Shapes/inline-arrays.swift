@@ -1,8 +1,8 @@
 import DistCheck
 
-// Specifications with an `InlineArray` of their own: an element is written, and then the whole is copied, swapped, returned,
-// passed or stored. In optimised builds Swift 6.3 loses most of these writes, unless two of its passes are disabled. Counts
-// are those of an unoptimised build.
+// These specifications write an element of an `InlineArray`, and then copy, swap, return, pass or store the array.
+// The Swift 6.3 optimiser loses most of these writes, unless two of its passes are disabled. The expected counts
+// come from an unoptimised build.
 
 struct Pair: BitwiseCopyable, Equatable {
   var a: UInt8 = 0

@@ -1,7 +1,7 @@
 import DistCheck
 
-// Large enums that are written in place: what a case leaves of the room of another one's payload stays in memory, and
-// counts for nothing in containers. Counts are obvious.
+// When a large enum changes its case in place, bytes of the old payload stay in memory. Containers must ignore those
+// bytes, so each model has only five states, one for each value of `steps`.
 
 enum Message: NetworkMessage, Equatable {
   case small(UInt32)

@@ -1,11 +1,11 @@
 import DistCheck
 
-// Ordinary specifications of which Swift 6.3 dies when its optimiser takes maps apart that are handed to functions; the
-// tenth, eleventh and fifteenth it survives. Counts are those of an unoptimised build.
+// These specifications, except V10, V11 and V15, crash the Swift 6.3 optimiser when it splits up a map that is passed
+// to a function. The expected counts come from an unoptimised build.
 
 // MARK: Role map
 
-// One scalar per node, four nodes: no struct at all.
+// The map holds one scalar for each of four nodes, and no struct.
 struct V01<let nodes: Int>: Specification {
   enum Pod {}
   typealias Node = ID<Pod, nodes>
@@ -446,7 +446,7 @@ struct V12<let nodes: Int, let cap: Int>: Specification {
 
 // MARK: Int args
 
-// Plain loops and a helper function, no algorithm of the library.
+// Uses plain loops and a helper function instead of the library's algorithms.
 struct V13<let nodes: Int>: Specification {
   enum Pod {}
   typealias Node = ID<Pod, nodes>
@@ -489,7 +489,7 @@ struct V13<let nodes: Int>: Specification {
 
 // MARK: Captured map
 
-// Maps on their own: captured, passed, returned, inout, optional.
+// Uses maps outside the state: as captured values, arguments, results, `inout` parameters and optionals.
 struct V14<let nodes: Int>: Specification {
   enum Pod {}
   typealias Node = ID<Pod, nodes>
@@ -540,7 +540,7 @@ struct V14<let nodes: Int>: Specification {
 
 // MARK: Other keys
 
-// Keys that are no identities, no generic parameter; bags and sets of structs; a network beside.
+// Uses a map whose keys are an enum instead of identities, along with bags and sets of structs.
 enum Color: Enumeration { case red, green, blue, white }
 struct V15<let cap: Int>: Specification {
   struct Pair: Equatable { var a: Bounded<0, 1> = 0; var b: Bounded<0, 1> = 0 }

@@ -1,13 +1,13 @@
 import DistCheck
 
-/// The example `linearizable-register` of Stateright, transition by transition. It is the algorithm of abd.swift with
-/// all of its messages. Each client puts a value, and then gets one.
+/// A port of Stateright's `linearizable-register` example, with the same transitions. It is the algorithm of abd.swift,
+/// with every message modelled. Each client puts a value, and then gets one.
 ///
-/// Stateright keeps in every state what has happened: the response to each operation, and which operations had returned
-/// when it began. With `records` these states do so, too, and are as many. Without it they are fewer, as ``History``
-/// forgets what no longer matters.
+/// Stateright stores the full history in every state: the response to each operation, and which operations had returned
+/// when it began. With `records`, this specification does the same, and has as many states. Without `records` it has
+/// fewer, because ``History`` forgets operations that no longer matter.
 struct StaterightRegister<let clients: Int, let servers: Int>: Specification {
-  /// Whether states contain all that has happened.
+  /// Whether each state records the full history.
   var records = false
 
   enum Customer {}
@@ -22,7 +22,7 @@ struct StaterightRegister<let clients: Int, let servers: Int>: Specification {
     var client: Client
     var number: Bounded<1, 2> = 1
     var isPut: Bool { number == 1 }
-    /// Who carries it out.
+    /// The server that handles this request.
     var server: Server { Server((client.index + number.value - 1) % servers) }
   }
 
@@ -54,7 +54,7 @@ struct StaterightRegister<let clients: Int, let servers: Int>: Specification {
     var answered: Server.Set
   }
 
-  /// What Stateright notes of an operation: how many of each client's had returned when it began, and what it returned.
+  /// Stateright's record of an operation: how many operations each client had completed when it began, and its result.
   struct Entry {
     var after: Client.Map<Bounded<0, 2>>
     var response: Register<Value>.Response? = nil
@@ -139,7 +139,7 @@ struct StaterightRegister<let clients: Int, let servers: Int>: Specification {
     }
   }
 
-  /// The operation for a request once a server has answered it; nil when its answer comes too late.
+  /// Returns the request's operation, updated with the answer from server `j`, or nil if that answer comes too late.
   func answered(_ s: State, _ request: Request, _ phase: Phase, by j: Server, _ copy: Copy?) -> Operation? {
     guard var operation = s.operation[request.server], operation.request == request, operation.phase == phase else {
       return nil

@@ -1,7 +1,7 @@
 import DistCheck
 import Glibc
 
-// Models that go wrong if a fact on which the tables rely is false. `TableFactTests` runs them. Counts are worked out in comments.
+// Each model gives a wrong result if an assumption of the transition cache is false. `TableFactTests` runs them.
 
 /// A livelock that begins late: "Finish" is disabled again and again, so weak fairness does not force it.
 struct Retry: Specification {
@@ -38,7 +38,7 @@ struct Pings: Specification {
   typealias Node = ID<Nodes, 2>
   struct Ping: NetworkMessage { var from: Node }
   var first = Transport.unordered
-  /// If there is one, the ordered network has its two pings from the start, and nobody sends.
+  /// If not nil, the FIFO network starts with two pings, in the order that this flag selects, and no more are sent.
   var leaderIsFirst: Bool?
   struct State: Variables {
     var sent = Node.Map<Bounded<0, 2>>(0)
@@ -65,9 +65,9 @@ struct Pings: Specification {
   }
   func mayStop(_ s: State) -> Bool { true }
   static var models: Models {
-    // 6 unordered pairs of counts. Of the 19 words with each letter at most twice, all but the empty one have another image.
+    // The unordered network has 6 orbits. The FIFO network has 19 ping sequences: the empty one and 9 symmetric pairs.
     Model("two transports", Pings()).symmetric().expects(.holds, distinctStates: 6 + 10)
-    // The leader has 2 counts, and the other node 3.
+    // The FIFO network has 6 orbits here, because `sent` takes 2 values for the leader and 3 for the other node.
     for isFirst in [false, true] {
       Model("ordered \(isFirst)", Pings(first: .growing, leaderIsFirst: isFirst)).symmetric().expects(
         .holds, distinctStates: 6 + 6)
@@ -75,7 +75,7 @@ struct Pings: Specification {
   }
 }
 
-/// The parents of a node that has not joined never lead to the root.
+/// Nodes join a tree. Following `parent` from a node that has not joined would loop forever.
 struct Tree: Specification {
   enum Twist: Enumeration { case loop, recursion, counted, outside }
   typealias Node = ID<Nodes, 3>
@@ -124,7 +124,7 @@ struct Tree: Specification {
     }
   }
   static var models: Models {
-    // The root alone, 2 trees of two nodes and 3 of three, with each subset of the children.
+    // There is 1 tree of one node, 2 of two nodes and 3 of three. `joined` can be any subset of the non-root nodes.
     for twist in [Twist.loop, .recursion, .counted] {
       Model("\(twist)", Tree(twist: twist)).expects(.holds, distinctStates: 1 + 2 * 2 + 3 * 4)
     }
@@ -132,7 +132,7 @@ struct Tree: Specification {
   }
 }
 
-/// Its steps move, clear and compare bytes without computing with them. The state has more bits than a key.
+/// These actions move, clear and compare bytes without doing arithmetic on them. The state is too large for one key.
 struct Moves: Specification {
   typealias Node = ID<Nodes, 3>
   struct State: Variables {
@@ -162,7 +162,7 @@ struct Moves: Specification {
   }
 }
 
-/// The only step that breaks the property leads to a state that a good step has reached before.
+/// The only step that violates the property leads to a state that the search has already visited.
 struct Rewind: Specification {
   struct State: Variables { var clock = Bounded<0, 7>(0) }
   var actions: Actions<State> { Action("Tick") { s in s.clock = s.clock < 7 ? Bounded(s.clock + 1) : 5 } }
@@ -170,7 +170,7 @@ struct Rewind: Specification {
   static var models: Models { Model("rewind", Rewind()).expects(.violates("forward")) }
 }
 
-/// Whether a timeout is a fault depends on the server. Whether a crash is one depends on the instance.
+/// Whether a step is a fault varies: for a timeout with the server's state, and for a crash with the action's argument.
 struct Budgets: Specification {
   typealias Client = ID<Clients, 2>
   struct Locals: Variables { var isSure = false }
@@ -200,7 +200,7 @@ struct Budgets: Specification {
   static var models: Models { Model("budgets", Budgets()).faults([.delay: 1, .crash: 1]) }
 }
 
-/// A step looks at a set into which it has just inserted a new element, and may take that back.
+/// An action inserts an element into a set, searches the changed set, and may then undo the insertion.
 struct Undo: Specification {
   var limit = 0
   struct State: Variables { var seen = ValueSet<9, Bounded<0, 7>>() }
@@ -218,7 +218,7 @@ struct Undo: Specification {
   }
 }
 
-/// The value of each part names another identity. Up to symmetry, there are 19 functions on four points.
+/// Each node points to a node, so a state is a function on four points. Up to symmetry, there are 19 such functions.
 struct Pointers: Specification {
   typealias Node = ID<Nodes, 4>
   struct State: Variables { var target = Node.Map<Node> { $0 } }
@@ -227,7 +227,7 @@ struct Pointers: Specification {
   static var models: Models { Model("pointers", Pointers()).symmetric().expects(.holds, distinctStates: 19) }
 }
 
-/// "Pass" reads one field of all nodes, and writes that field of a node that has another field too.
+/// "Pass" reads `round` of every node and writes `round` of one node. It must leave that node's `work` unchanged.
 struct Barrier: Specification {
   typealias Node = ID<Nodes, 3>
   struct State: Variables {
@@ -258,7 +258,7 @@ struct Text: Specification {
   static var models: Models { Model("text", Text()).mayStopAnywhere().expects(.holds, distinctStates: 11).nightly() }
 }
 
-/// One action and one property cannot be traced. Both numbers reach each value from 0 to 10.
+/// "Count" and "short" use strings, so the transition cache cannot trace them. Both numbers take the values 0 to 10.
 struct Digits: Specification {
   var longest = 3
   typealias Node = ID<Nodes, 2>
@@ -280,7 +280,7 @@ struct Digits: Specification {
   }
 }
 
-/// The property reads `excuses` only in the last state. Its larger projection gives that state the former key of the second one.
+/// Only in the last state does the property read `excuses`. Its new cache key there equals the second state's old key.
 struct Rekeyed: Specification {
   struct State: Variables {
     var flag = ID<Nodes, 2>.Map(false)

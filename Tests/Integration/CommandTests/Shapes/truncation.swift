@@ -1,6 +1,6 @@
 import DistCheck
 
-/// A log that is cut back is the same as one that never was longer. There is a state for each sequence of bits.
+/// A truncated log must equal a log that never had the removed entries, so there is one state per sequence of bits.
 struct Truncation<let capacity: Int>: Specification {
   struct State: BitwiseCopyable { var log = Log<capacity, Bool>() }
 

@@ -1,6 +1,6 @@
 import DistCheck
 
-// Values that take no bit, of which the optimiser of Swift 6.3 gives undefined addresses. Counts are obvious.
+// Tests zero-sized values, to which the Swift 6.3 optimiser gives undefined addresses.
 
 enum One: Enumeration { case only }
 enum Ack: BitwiseCopyable, Equatable { case ack }
@@ -12,7 +12,7 @@ struct Pair: BitwiseCopyable, Equatable {
   var second = Ack.ack
 }
 
-// MARK: Containers of what has no bytes
+// MARK: Containers of zero-sized values
 
 struct Acks: Specification {
   struct State: BitwiseCopyable {
@@ -67,7 +67,7 @@ struct Acks: Specification {
   static var models: Models { Model("Acks", Acks()).expects(.holds, distinctStates: 72) }
 }
 
-// MARK: Containers of arrays of what has no bytes
+// MARK: Containers of arrays of zero-sized values
 
 struct Rows: Specification {
   struct State: BitwiseCopyable {
@@ -106,7 +106,7 @@ struct Rows: Specification {
   static var models: Models { Model("Rows", Rows()).expects(.holds, distinctStates: 18) }
 }
 
-// MARK: A parameter and a key of one value
+// MARK: Parameters and keys with only one possible value
 
 struct Keys: Specification {
   struct State: BitwiseCopyable {
@@ -134,7 +134,7 @@ struct Keys: Specification {
   static var models: Models { Model("Keys", Keys()).expects(.holds, distinctStates: 4) }
 }
 
-// MARK: A state of one value, and messages without bytes
+// MARK: A state with only one possible value, and zero-sized messages
 
 struct Still: Specification {
   struct State: BitwiseCopyable {

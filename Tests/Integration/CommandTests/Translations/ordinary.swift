@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Code as people write it. Every action has to have a translation that agrees with its compiled code.
+/// Everyday Swift code. Each action must translate into a formula that agrees with its compiled code.
 struct Ordinary: Specification {
   enum Nodes {}
   typealias Node = ID<Nodes, 3>

@@ -6,7 +6,7 @@ final class Box {
   var value = 0
 }
 
-/// None of these actions can be translated. The comment on each one's line is the beginning of the reason.
+/// None of these actions can be translated. Each trailing comment is the start of the reason that the test expects.
 struct Refused: Specification {
   struct State: BitwiseCopyable {
     var a: Bounded<0, 3> = 0

@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Models whose verdicts a proof can get wrong.
+/// Models for which a bug in the prover could easily give a wrong verdict.
 struct Verdicts: Specification {
   enum Claim: Enumeration { case copyOnWrite, unnamed, falseHelper, set, overflow, stray }
 
@@ -63,7 +63,7 @@ struct Verdicts: Specification {
     switch claim {
     case .copyOnWrite: Always("ok") { s in s.out != 7 }
     case .unnamed:
-      // It would be inductive if the other property were taken for the state constraint.
+      // This invariant would be inductive if the prover mistook the unnamed property for the state constraint.
       Always("ok") { s in s.m <= 2_500 }
       Sometimes("") { s in s.m == 3 }
     case .falseHelper:
