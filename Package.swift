@@ -75,7 +75,7 @@ let package = Package(
     .module("Traces/Conformance", uses: ["CEngine", "Kernel", "Runtime", "StateSpace", "Symmetry", "System"]),
     .module(
       "Traces/Mappings",
-      uses: ["CEngine", "Conformance", "Kernel", "Language", "Logs", "Messages", "Reporting", "Runtime"]),
+      uses: ["CEngine", "Conformance", "Kernel", "Language", "Logs", "Messages", "Reporting", "Runtime", "System"]),
     .module(
       "Traces/Driving",
       uses: [

@@ -14,8 +14,8 @@ import DistCheck
 /// | a node answers alone | delays        | no message is lost             | partition                  |
 /// |----------------------|---------------|--------------------------------|----------------------------|
 /// | never                | any           | consistent and available       | not available (theorem 1)  |
-/// | after a time-out     | have no bound | not consistent (corollary 1.1) | not consistent (theorem 1) |
-/// | after a time-out     | have a bound  | consistent and available       | not consistent (theorem 2) |
+/// | after a timeout      | have no bound | not consistent (corollary 1.1) | not consistent (theorem 1) |
+/// | after a timeout      | have a bound  | consistent and available       | not consistent (theorem 2) |
 /// | at once              | any           | not consistent                 | not consistent             |
 ///
 /// So timeouts do not refute the theorem. With a known bound on delays they confine the damage to executions that lose

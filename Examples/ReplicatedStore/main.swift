@@ -5,8 +5,8 @@ import Foundation
 //
 //     ReplicatedStore FOLDER [--bug] [--seed NUMBER]
 //
-// FOLDER gets the log of each process, and what each replica saves. The program ends with 1 if the specification does not
-// allow what it does. Documentation/Logs.md goes through it.
+// The program writes each process's log and each replica's saved data to FOLDER. It exits with code 1 if its behaviour
+// violates the specification. Documentation/Logs.md explains this example.
 
 /// Whatever goes wrong, no process outlives this.
 alarm(600)

@@ -26,7 +26,7 @@ enum Manual {
     "historyobjects": ("Histories", "Your own data type"), "checkpoints": ("LargeSearches", "Checkpoints"),
     "cluster": ("LargeSearches", "Many machines"), "search": ("Engine", "The search"),
     "selfcheck": ("Compilation", "Self-checks"), "representation": ("Storage", "States as bytes"),
-    "sieve": ("Tables", "The sieve"),
+    "sieve": ("Tables", "The guard filter"),
   ]
 
   /// The groups of pages, read from the README, which holds the only list of them.

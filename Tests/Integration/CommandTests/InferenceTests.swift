@@ -73,7 +73,7 @@ import Testing
     #expect(pasted.code == 0, "\(pasted.output)\(pasted.errors)")
   }
 
-  /// Each of 40 digits has to be right, or the lock starts again, and 2⁴⁰ settings of switches lie between any two steps.
+  /// A combination lock needs 40 correct digits in a row. Switches with 2⁴⁰ settings make it too large to search.
   @Test(.needs(.nightly)) func aViolationTooDeepForASearch() async throws {
     let workspace = try Workspace()
     try workspace.write(

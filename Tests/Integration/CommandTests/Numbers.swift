@@ -9,9 +9,9 @@ struct Numbers: Equatable {
   var generated: Int
   var depth: Int
   var outside: Int
-  /// For each action how often it was enabled, taken, and led deeper.
+  /// How often each action was enabled, was taken, and led to a state on the next level.
   var coverage: [[Int]]
-  /// For each property the verdict, and the token of its trace.
+  /// Each property's verdict, and the replay token of its trace.
   var properties: [String]
 
   init?(_ outcome: Outcome) {

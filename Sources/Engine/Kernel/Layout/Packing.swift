@@ -53,7 +53,7 @@ package struct Packing {
     unusedBytes.clear(states, count: count, distance: stateWords &* 8)
   }
 
-  /// Clears the padding of states whose unused payload bytes are cleared. Equal states then have equal bytes.
+  /// Zeroes the padding, so that equal states have equal bytes. Unused enum payload bytes must already be zero.
   @inlinable
   package func clearPadding(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
     mask.withUnsafeBufferPointer { mask in

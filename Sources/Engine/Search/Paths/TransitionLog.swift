@@ -94,7 +94,7 @@ struct ParentPointer: Equatable {
   var choice: Path.Choice?
 }
 
-/// One worker's log. An entry's number has the worker in the upper 16 bits.
+/// Writes one worker's transition log. The upper 16 bits of an entry's number identify the worker.
 struct LogWriter {
   static let positionBits: UInt64 = 48
   private static let capacity = 4096

@@ -218,7 +218,7 @@ extension Programs {
     var onCrash: [Effect] = []
     var fairness = Fairness.none
     var mayCrashWhenDone = false
-    /// What `Processes { id in … }` gives the first local.
+    /// The initial value of the first local variable, as set by `Processes { id in … }`.
     var given: Term?
     var keepsInitialLocals = false
     /// The services that it answers.
