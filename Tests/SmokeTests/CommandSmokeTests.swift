@@ -228,6 +228,7 @@ import Testing
   @Test func resumeRestoresTheCountsAndBounds() async throws {
     let stopped = try await run("check", ["--max-depth", "3", "--checkpoint", "saved"])
     #expect(stopped.code == 20, "\(stopped)")
+    #expect(!stopped.output.contains("continue with"))
 
     let resumed = try json(await runner.run(["resume", "saved", "--json"]), code: 20)
     #expect(resumed.string("stopReason") == "max-depth")

@@ -94,8 +94,10 @@ extension FileCheck {
     context.entry = search.entry
     search.entry.close(with: report, context.traits)
 
+    // A resumed search keeps its bounds, so it would get no further.
+    let isAtBound = report.stopReason == .maxDepth || report.stopReason == .maxStates
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
-      !options.continues
+      !options.continues, !isAtBound
     {
       context.resumeCommand =
         options.distributed.isSet && !(report.isComplete && report.stopReason == nil)
