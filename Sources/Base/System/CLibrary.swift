@@ -83,7 +83,12 @@ package struct SystemError: Error, CustomStringConvertible {
 package func contents(ofFile path: String) -> [UInt8]? {
   guard let file = fopen(path, "rb") else { return nil }
   defer { fclose(file) }
+
+  // The size is only a hint, because pipes and the files of /proc report 0.
   var bytes = [UInt8]()
+  var status = stat()
+  if fstat(fileno(file), &status) == 0 { bytes.reserveCapacity(min(Int(status.st_size), 1 << 28)) }
+
   var buffer = [UInt8](repeating: 0, count: 1 << 16)
   while case let count = fread(&buffer, 1, buffer.count, file), count > 0 { bytes += buffer[..<count] }
   return ferror(file) == 0 ? bytes : nil

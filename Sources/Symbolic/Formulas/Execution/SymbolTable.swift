@@ -11,6 +11,9 @@ struct SymbolTable {
     guard let file = WholeFile.read(OwnExecutable.path), let headers = OwnExecutable.headers,
       let symbols = ExecutableSymbols(file, headers: headers)
     else { return nil }
+
+    addresses.reserveCapacity(symbols.all.count)
+    names.reserveCapacity(symbols.all.count)
     // A symbol name can occur twice, once in the specification's code and once in the library.
     for (name, address) in symbols.all {
       addresses[name] = address
