@@ -186,13 +186,6 @@ let package = Package(
   let isIncremental: Bool = Context.environment["DISTCHECK_INCREMENTAL"] != nil
 #endif
 
-/// The modules that a debug build compiles as a whole. In batches of files, the first build takes a fifth longer.
-let largeModules: Set<String> = [
-  "", "AnySize", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Saturation",
-  "Search",
-  "Symmetry", "Tables",
-]
-
 extension Target {
   var shortName: String { String(name.trimmingPrefix("DistCheck")) }
   var isC: Bool { name.hasPrefix("CDistCheck") }
@@ -227,7 +220,7 @@ for target in package.targets {
   if target.isC {
     target.cSettings = [.unsafeFlags(["-O2"])]
   } else {
-    let isLarge = largeModules.contains(target.shortName) || target.type == .test
-    target.swiftSettings = swiftSettings(of: target, isWhole: isLarge)
+    // Compiling a module as a whole is less work, but mostly uses one core. CommandLine is built last, when all are free.
+    target.swiftSettings = swiftSettings(of: target, isWhole: target.shortName != "CommandLine")
   }
 }

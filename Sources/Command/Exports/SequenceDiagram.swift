@@ -33,13 +33,15 @@ public struct SequenceDiagram: Equatable {
   /// Builds the diagram of a trace. The running time is quadratic in the number of messages.
   public init(_ trace: Report.Trace) {
     let interactions = trace.steps.map(\.interaction)
-    processes = Self.sorted(
-      interactions.flatMap { interaction in
-        [interaction.process].compactMap { $0 }
-          + (interaction.received + interaction.dropped + interaction.sent).flatMap {
-            [$0.sender, $0.receiver].compactMap { $0 }
-          }
-      })
+    var participants: [String?] = []
+    for interaction in interactions {
+      participants.append(interaction.process)
+      for message in interaction.received + interaction.dropped + interaction.sent {
+        participants += [message.sender, message.receiver]
+      }
+    }
+
+    processes = Self.sorted(participants.compactMap { $0 })
     headings = processes.map { name in
       let roles = trace.presentation.roles.filter { $0.first == name }.compactMap(\.last)
       return roles.allSatisfy(name.hasPrefix) ? name : "\(roles.joined(separator: ", ")) \(name)"

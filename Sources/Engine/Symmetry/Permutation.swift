@@ -97,10 +97,13 @@ extension Symmetry {
 
   /// The rotations of the identities. Together they move each identity to every other position within its kind.
   package var rotations: [Permutation] {
-    (1..<(kinds.map(\.count).max() ?? 1)).map { distance in
-      Permutation(
-        images: zip(bases, kinds).flatMap { base, kind in (0..<kind.count).map { base + ($0 + distance) % kind.count } }
-      )
+    let largest: Int = kinds.map(\.count).max() ?? 1
+    return (1..<largest).map { distance in
+      var images: [Int] = []
+      for (base, kind) in zip(bases, kinds) {
+        for index in 0..<kind.count { images.append(base + (index + distance) % kind.count) }
+      }
+      return Permutation(images: images)
     }
   }
 

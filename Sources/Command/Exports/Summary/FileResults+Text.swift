@@ -89,7 +89,8 @@ extension FileResults {
   }
 
   private func lines(for models: [Model], _ style: Style, _ columns: Int) -> [String] {
-    let nameWidth = models.map { $0.name.visible().width }.filter { $0 <= columns * 2 / 5 }.max() ?? 0
+    let widest: Int = columns * 2 / 5
+    let nameWidth = models.map { $0.name.visible().width }.filter { $0 <= widest }.max() ?? 0
     let verdictWidth = models.map(\.verdict.width).max() ?? 0
     let sizeWidth = models.map(\.size.width).max() ?? 0
     return models.flatMap { model -> [String] in

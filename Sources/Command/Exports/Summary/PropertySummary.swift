@@ -25,7 +25,8 @@ struct PropertySummary {
 
   var lines: [String] {
     // Ignore very long names, so that they do not leave too little room for the results.
-    let nameWidth = listed.map { name(of: $0).width }.filter { $0 <= columns * 9 / 20 }.max() ?? 0
+    let widest: Int = columns * 9 / 20
+    let nameWidth = listed.map { name(of: $0).width }.filter { $0 <= widest }.max() ?? 0
     let hasCauses = listed.contains { !file.causes(of: $0).isEmpty }
     let countWidth = listed.contains { $0.models(.holds).count > 9 } ? 9 : 8
     var heading = listed.contains { $0.mark == .holds } || hasCauses ? "holds in" : ""

@@ -94,11 +94,14 @@ final class LateRequests: RequestDropping {
     var room = Self.mostProbes
     for source in eligible {
       let list = sources[source].list
-      let late: [[UInt8]] = states.flatMap { state in
+      var late: [[UInt8]] = []
+      for state in states {
         state.withUnsafeBytes { bytes in
-          (0..<list.count(in: bytes.baseAddress!)).map { list.request($0, in: bytes.baseAddress!) }
-            .filter { $0[list.marks] & RequestList.lateMark != 0 }
-            .map { Array(UnsafeBufferPointer(start: $0, count: list.bodySize)) }
+          for index in 0..<list.count(in: bytes.baseAddress!) {
+            let request = list.request(index, in: bytes.baseAddress!)
+            guard request[list.marks] & RequestList.lateMark != 0 else { continue }
+            late.append(Array(UnsafeBufferPointer(start: request, count: list.bodySize)))
+          }
         }
       }
 

@@ -54,7 +54,11 @@ extension TranslatedSystem {
   /// transport as in the first initial state. They would ignore a step to any other state, and so miss its violations.
   private func changeOfTransport() -> Gap? {
     for state in system.initialStates {
-      let bytes = (0..<system.layout.size).map { terms.constant(state[$0 / 8] >> UInt64($0 % 8 * 8) & 0xFF, 8) }
+      let bytes = (0..<system.layout.size).map { index in
+        let word: UInt64 = state[index / 8]
+        let shift: Int = index % 8 * 8
+        return terms.constant(word >> shift & 0xFF, 8)
+      }
       if formulas.state.canBeMeant(by: bytes, terms) != terms.isTrue {
         return Gap(name: "an initial state", reason: Reason.transport)
       }

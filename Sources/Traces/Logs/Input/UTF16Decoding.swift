@@ -28,7 +28,8 @@ final class UTF16Decoding: ByteSource {
       if count == 0 { return 0 }
       rest += buffer[..<count]
       var units = stride(from: 0, to: rest.count - 1, by: 2).map { index in
-        UInt16(rest[index + (isBigEndian ? 0 : 1)]) << 8 | UInt16(rest[index + (isBigEndian ? 1 : 0)])
+        let unit: UInt16 = UInt16(rest[index]) << 8 | UInt16(rest[index + 1])
+        return isBigEndian ? unit : unit.byteSwapped
       }
       if let last = units.last, UTF16.isLeadSurrogate(last) { units.removeLast() }
       rest.removeFirst(2 * units.count)
