@@ -33,22 +33,13 @@ import Testing
     #expect(!outcome.errors.contains("contextual base"))
   }
 
-  /// These files are refused before the compiler runs.
-  @Test(arguments: [
-    ("let x = 1", "is not a specification: it does not declare a \"struct Name: Specification\""),
-    ("", "is not a specification: it does not declare a \"struct Name: Specification\""),
-    (
-      "// struct A: Specification {}",
-      "is not a specification: it does not declare a \"struct Name: Specification\""
-    ),
-    (
-      "struct A<T>: Specification {}",
+  /// The file is refused before the compiler runs. `SpecificationScanTests` has the files without a specification.
+  @Test func typeParameter() async throws {
+    let reason =
       "A: the generic parameter \"T\" is not an integer; write \"let n: Int\" for a size, or remove the parameter "
-        + "and choose a type inside the struct: typealias T = <#type#>"
-    ),
-  ])
-  func noSpecification(source: String, reason: String) async throws {
-    try workspace.write("other.swift", source)
+      + "and choose a type inside the struct: typealias T = <#type#>"
+    try workspace.write("other.swift", "struct A<T>: Specification {}")
+
     let outcome = try await workspace.run("other.swift", environment: ["DISTCHECK_CACHE": "/dev/null"])
     #expect(outcome.code == 65)
     #expect(outcome.errors == "distcheck: other.swift: \(reason)\n")
@@ -61,41 +52,6 @@ import Testing
     let outcome = try await workspace.run("bytes.swift")
     #expect(outcome.code == 65)
     #expect(outcome.errors == "distcheck: bytes.swift: is not UTF-8 text\n")
-  }
-
-  /// A specification's declaration is found whatever text surrounds it.
-  @Test(
-    arguments: Scale.first(
-      2,
-      of: [
-        "struct A: Specification {", "struct A:Specification{", "struct A<let n: Int>: Specification\n{",
-        "struct A\r\n  : Specification\r\n{", "struct /* of */ A : Sendable, DistCheck.Specification {",
-        "let s = \"\\(f(\"struct B: X {\"))\"\nstruct A: Specification {",
-        "let s = #\"\"struct\"#; struct A: Specification {",
-        "/* /* */ struct B: Specification { */\nstruct A: Specification {",
-        "struct B: Other {} struct A: Specification {",
-      ]))
-  func declarations(text: String) async throws {
-    // The scan finds the declaration, so the file reaches the compiler, which rejects it as incomplete.
-    try workspace.write("a.swift", text + "\n")
-    let outcome = try await workspace.run("a.swift", "--no-self-check")
-    #expect(outcome.code == 65)
-    #expect(outcome.errors.hasSuffix("distcheck: a.swift: does not compile\n"))
-  }
-
-  @Test(arguments: [
-    "struct A: Other.Specification {}", "struct A { struct B: C {} } // : Specification",
-    "let s = \"struct A: Specification {\"",
-    "let s = #\"\"struct A: Specification {\"#", "let s = \"\"\"\nstruct A: Specification {\n\"\"\"",
-    "enum A: Specification {}",
-  ])
-  func noDeclarations(text: String) async throws {
-    try workspace.write("a.swift", text + "\n")
-    let outcome = try await workspace.run("a.swift", "--no-self-check")
-    #expect(
-      outcome.errors
-        == "distcheck: a.swift: is not a specification: it does not declare a \"struct Name: Specification\"\n"
-    )
   }
 
   /// Up to four megabytes of pathological input must be handled quickly.

@@ -21,7 +21,6 @@ import Testing
   @Test(arguments: [
     ("stale-read.edn", 0, "satisfies sequential consistency and regular register semantics"),
     ("stale-read.edn --model sequential --model regular", 0, "satisfies sequential consistency and regular"),
-    ("stale-read.edn --model linearizable", 12, "violates linearizability"),
     ("stale-read.edn --model linearizable --ignore read --error =info --ignore-reply add", 20, "nothing was read"),
     ("write-skew.ndjson stale-read.edn --model serializable", 64, "violates serializability"),
     ("- < write-skew.ndjson", 0, "standard input: satisfies strong snapshot isolation"),

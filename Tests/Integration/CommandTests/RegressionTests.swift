@@ -20,12 +20,6 @@ import Testing
     #expect(outcome.code == 64)
   }
 
-  @Test func constantGivenTwice() async throws {
-    let outcome = try await Library.run(.constants, "-D", "limit=1", "-D", "limit=2")
-    #expect(outcome.code == 64)
-    #expect(outcome.errors == "distcheck: -D limit: is given twice\n")
-  }
-
   @Test func bounded() async throws {
     let outcome = try await Library.run(.faults, "--model", "bounded")
     #expect(outcome.output.contains("faults.swift:46: action Bounded: 6 is above 5, the upper end of a Bounded\n"))

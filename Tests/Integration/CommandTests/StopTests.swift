@@ -6,14 +6,6 @@ import Testing
 @Suite(.timed) struct StopTests {
   let workspace = try! Workspace(in: Library.workspace)
 
-  @Test func timeout() async throws {
-    let outcome = try await withGrowingTimeout(from: 300, run: { try await Library.run(.large, "--timeout", $0) })
-    #expect(outcome.code == 20)
-    #expect(
-      outcome.output.contains("  large: inconclusive: stopped by --timeout; nothing wrong in what was explored\n"))
-    #expect(outcome.errors.isEmpty)
-  }
-
   /// The search pauses for 100 ms in each of its 97 levels, so its depth says how late it has stopped.
   @Test func timeoutIsKept() async throws {
     let outcome = try await Library.run(

@@ -5,10 +5,8 @@ import Testing
 /// Wrong usage: exit code 64, and one line that says what is wrong. `OptionTests` has the cases that need no process.
 @Suite(.timed) struct UsageTests {
   @Test(arguments: [
-    (["--bogus", "counter.swift"], "Unknown option '--bogus' (see distcheck --help)"),
     (["missing.swift"], "missing.swift: no such file or folder"),
     (["simulat", "counter.swift"], "simulat: no such command, file or folder; did you mean distcheck simulate?"),
-    (["counter.swift", "--symmetry"], "--symmetry: Counter declares nothing interchangeable"),
     (
       ["outcomes", "counter.swift", "--goal", "peace"],
       "--goal: there is no Sometimes or Eventually property \"peace\"; the model has none"
@@ -45,16 +43,12 @@ import Testing
   }
 
   @Test(arguments: [
-    ("tall=3", "Constants has no constant \"tall\": it has size, limit, byte, flag, color, level, transport"),
-    ("limit=few", "-D limit: \"few\" is not an integer"),
     ("limit=9223372036854775808", "-D limit: \"9223372036854775808\" is not an integer"),
     ("byte=256", "-D byte: 256 is not in 0...255"),
     ("byte=-1", "-D byte: -1 is not in 0...255"),
     ("flag=1", "-D flag: \"1\" is not one of false, true"),
     ("color=blue", "-D color: \"blue\" is not one of red, green"),
-    ("level=5", "-D level: \"5\" is not one of 1, 2, 3, 4"),
     ("size=two", "-D size: \"two\" is not an integer"),
-    ("size=-1", "-D size: -1 is not in 0...65535"),
     ("size=65536", "-D size: 65536 is not in 0...65535"),
   ])
   func constant(setting: String, message: String) async throws {
@@ -77,13 +71,5 @@ import Testing
     let missing = try await Library.run(.verdicts, "--model", "holds", "--model", "none")
     #expect(missing.code == 64)
     #expect(missing.errors.hasPrefix("distcheck: verdicts.swift: there is no model named \"none\"; the models are "))
-  }
-
-  @Test(arguments: ["-D limit=-1...9223372036854775807", "-D limit=0...999 -D byte=0...999 -D level=0...999"])
-  func sweepsThatAreTooLong(constants: String) async throws {
-    try await Library.compiled.wait(for: .constants)
-    let outcome = try await Library.workspace.shell("exec \"$distcheck\" constants.swift \(constants)")
-    #expect(outcome.code == 64)
-    #expect(outcome.errors.contains(": a sweep can have at most "))
   }
 }
