@@ -10,6 +10,7 @@ import Testing
 
     struct Pair: Specification {
       var claimsMore = false
+      var isDurable = false
       struct State: BitwiseCopyable {
         var isKept = true
         var lost = Bounded<0, 2>(0)
@@ -17,7 +18,7 @@ import Testing
       }
       var initial: Initial<State> { State() }
       var actions: Actions<State> {
-        Action("Crash", fault: .crash) { s in s.isKept } then: { s in s.isKept = false }
+        Action("Crash", fault: .crash) { s in s.isKept } then: { s in s.isKept = isDurable }
         Action("Lose", fault: .loss) { s in s.lost < 2 } then: { s in s.lost += 1 }
         Action("Read") { s in !s.isRead } then: { s in s.isRead = true }
       }
@@ -73,21 +74,7 @@ import Testing
   }
 
   @Test func aSweepNamesItsBound() async throws {
-    try workspace.write(
-      "sweep.swift",
-      """
-      import DistCheck
-      struct Sweep: Specification {
-        var most = 1
-        struct State: BitwiseCopyable { var crashes: Bounded<0, 3> = 0 }
-        var initial: Initial<State> { State() }
-        var actions: Actions<State> { Action("Crash", fault: .crash) { s in s.crashes < 3 } then: { s in s.crashes += 1 } }
-        var properties: Properties<State> { Always("few") { s in s.crashes <= most } }
-        func mayStop(_ s: State) -> Bool { true }
-        static var models: Models { Model("m", Sweep()) }
-      }
-      """)
-    let output = try await workspace.shell("\"$distcheck\" sweep.swift -D most=0...1 --fewest-faults 1").output
+    let output = try await workspace.run("pair.swift", "-D", "isDurable=false...true", "--fewest-faults", "1").output
     #expect(output.contains("holds with at most one fault") && output.contains("with one crash"), "\(output)")
   }
 

@@ -7,7 +7,7 @@ import Testing
   let workspace = try! Workspace()
 
   @Test func specificationsByName() async throws {
-    try workspace.write("specs/b.swift", Fixture.counter())
+    try workspace.write("specs/counter.swift", Fixture.counter())
     try workspace.write("specs/a.swift", Fixture.counter(mayStop: "false"))
     try workspace.write("specs/helpers.swift", "func unrelated() -> Int { 1 }\n")
     try workspace.write("specs/notes.md", "struct A: Specification {}\n")
@@ -17,18 +17,19 @@ import Testing
       #expect(outcome.code == 11)
       #expect(outcome.errors.isEmpty)
       let lines = outcome.output.split(separator: "\n").filter { $0.hasPrefix("specs") || $0.hasPrefix("models") }
-      #expect(lines == ["specs/a.swift", "specs/b.swift", "models: 1 passed, 1 failed"])
+      #expect(lines == ["specs/a.swift", "specs/counter.swift", "models: 1 passed, 1 failed"])
     }
   }
 
   /// Files that are compiled ahead keep their place in the output, and so do their errors.
   @Test func filesAheadKeepTheirOrder() async throws {
-    let names = ["a", "b", "c", "d"].map { "specs/\($0).swift" }
+    // Other tests compile the same source as counter.swift and main.swift.
+    let names = ["a", "counter", "invalid", "main"].map { "specs/\($0).swift" }
     for name in names { try workspace.write(name, Fixture.counter()) }
     try workspace.write(names[2], Fixture.counter().replacing("s.n += 1", with: "s.m += 1"))
     let outcome = try await workspace.shell("exec \"$distcheck\" specs --optimize auto --verbose 2>&1")
     #expect(outcome.code == 65)
-    #expect(outcome.output.matches(of: /(?m)^specs\/\w\.swift/).map { String($0.0) } == names)
+    #expect(outcome.output.matches(of: /(?m)^specs\/\w+\.swift/).map { String($0.0) } == names)
     #expect(outcome.output.hasSuffix("models: 3 passed, 1 failed\n"))
   }
 
@@ -42,15 +43,15 @@ import Testing
 
   /// An error in one file does not keep the others from being checked.
   @Test func severalPaths() async throws {
-    try workspace.write("good.swift", Fixture.counter())
+    try workspace.write("counter.swift", Fixture.counter())
     try workspace.write("bad.swift", "struct A: Specification {}\n")
-    let outcome = try await workspace.run("bad.swift", "missing.swift", "good.swift")
+    let outcome = try await workspace.run("bad.swift", "missing.swift", "counter.swift")
     #expect(outcome.code == 65)
     #expect(outcome.errors.contains("bad.swift:1:11: error: "))
     #expect(
       outcome.errors.hasSuffix(
         "distcheck: bad.swift: does not compile\ndistcheck: missing.swift: no such file or folder\n"))
-    #expect(outcome.output.contains(/✓ good.swift +no deadlock, 1 model/))
+    #expect(outcome.output.contains(/✓ counter.swift +no deadlock, 1 model/))
     #expect(outcome.output.hasSuffix("models: 1 passed, 2 failed\n"))
   }
 

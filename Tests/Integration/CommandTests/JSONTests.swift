@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Checks each field of the `--json` output against the documented format.
-@Suite(.timed) struct JSONTests {
+@Suite(.timed, .serialized) struct JSONTests {
   typealias Object = [String: Any]
 
   private func reports(_ outcome: Outcome) throws -> [Object] {

@@ -352,7 +352,7 @@ import Testing
     #expect(json.report?["complete"] as? Bool == true)
   }
 
-  @Test(arguments: [[], ["--strategy", "depth-first"], ["--lossy", "bitstate"]])
+  @Test(.serialized, arguments: [[], ["--strategy", "depth-first"], ["--lossy", "bitstate"]])
   func noStateWithinTheConstraint(options: [String]) async throws {
     let workspace = try Workspace()
     try workspace.write(

@@ -14,7 +14,9 @@ import Testing
     let source = try workspace.contents(of: "leader-lease.swift")
     #expect(source.contains("struct LeaderLease<let clients: Int>: Specification {"))
 
-    let checked = try await workspace.run("leader-lease.swift", "--verbose")
+    // The smoke tests compile the template under this name.
+    #expect(try await workspace.run("new", "lock").code == 0)
+    let checked = try await workspace.run("lock.swift", "--verbose")
     #expect(checked.code == 0)
     #expect(checked.errors.isEmpty)
     #expect(checked.output.contains("  careless server: violates \"mutual exclusion\" (as expected)\n"))
