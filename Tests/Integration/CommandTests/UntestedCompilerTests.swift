@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Wrappers around the real tools simulate toolchains that distcheck has never seen.
-@Suite(.timed) struct UntestedCompilerTests {
+@Suite(.timed, .serialized) struct UntestedCompilerTests {
   private let workspace = try! Workspace()
 
   /// - Parameters:
@@ -47,15 +47,26 @@ import Testing
   }
 
   /// The simulated toolchain uses an unknown name for the `load` instruction.
-  @Test func anUnknownInstructionEndsTheTrace() async throws {
+  private func installUnknownInstruction() async throws {
     try await install(
       clang: """
         for last; do case $last in *.ll) sed -i 's/ = fetch / = load /' "$last" ;; esac; done
         "$real/clang" "$@" || exit
         case "$*" in *-emit-llvm*) sed -i 's/ = load / = fetch /' "$last" ;; esac
         """)
+  }
+
+  @Test func anUnknownInstructionEndsTheTrace() async throws {
+    try await installUnknownInstruction()
+
     let outcome = try await runWithSharedCache(Self.check)
     #expect(outcome.code == 12 && outcome.errors.contains("the code of action Up cannot be instrumented"), "\(outcome)")
+  }
+
+  /// The compiler trial takes several optimised builds, and `stagesThatFailAreLeftOut` already runs one that fails.
+  @Test(.needs(.deep)) func doctorNamesTheStageThatFails() async throws {
+    try await installUnknownInstruction()
+
     let doctor = try await runWithSharedCache("doctor")
     #expect(
       doctor.code == 0 && doctor.output.contains(/– stages +tracing fails, so searches have no transition cache; this/),
