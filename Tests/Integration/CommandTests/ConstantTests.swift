@@ -35,24 +35,6 @@ import Testing
         """)
   }
 
-  @Test func sweep() async throws {
-    let outcome = try await Library.run(.constants, "-D", "limit=2...3", "-D", "size=1...2")
-    #expect(outcome.code == 0)
-    #expect(
-      outcome.output.replacing(/\ +\d+\.\d+ s +\d+\.\d+ MB/, with: "").replacing(/\ +time +memory/, with: "") == """
-        constants.swift
-          small
-            limit  size  verdict  distinct  generated  depth
-            2         1    holds        12         33      5
-            2         2    holds        24         89      6
-            3         1    holds        16         45      6
-            3         2    holds        32        121      7
-        Skipped model "blind": without --model, -D applies only to the first model. To check it, add --model "blind".
-        models: 4 passed, 0 failed
-
-        """)
-  }
-
   @Test func sweepOverAList() async throws {
     func constants(_ setting: String) async throws -> [[String: Any]] {
       let outcome = try await Library.run(.constants, "-D", setting, "--json")
@@ -66,14 +48,6 @@ import Testing
     #expect(try await constants("flag=false...true").map { $0["flag"] as? Bool } == [false, true])
     #expect(try await constants("color=green,red").map { $0["color"] as? String } == ["green", "red"])
     #expect(try await constants("size=1,3").map { $0["size"] as? Int } == [1, 3])
-  }
-
-  @Test func falseAssumption() async throws {
-    let outcome = try await Library.run(.constants, "-D", "limit=12")
-    #expect(outcome.code == 10)
-    #expect(
-      outcome.errors
-        == "distcheck: constants.swift:19: model \"small\": the assumption \"the limit is small\" is false\n")
   }
 
   @Test func expectedVerdictIsCompared() async throws {
@@ -190,6 +164,7 @@ import Testing
             settings: .init(names: ["x"], nodes: [1: 0.5, 2: 1.5], rule: .atMost(3.5)),
             nested: [.init(), .init(names: ["y"], rule: .led(by: [2]))], shape: Round(sides: 3)))
         Model("defaults", Carried<3>())
+        Model("led", Carried<3>(leader: 2))
       }
 
       private static var three: Log<4, Carried<3>.Node> {
@@ -226,28 +201,10 @@ import Testing
             + "value of ID<Kind, 2>; declare a model with the new sizes, or set the constant with -D\n")
       }
     }
-  }
 
-  /// A constant that `-D` sets need not be carried over.
-  @Test func constantThatIsSetIsNotCarriedOver() async throws {
-    let workspace = try Workspace()
-    let source = """
-      import DistCheck
-
-      struct One<let n: Int>: Specification {
-        enum Kind {}
-        var leader: ID<Kind, n> = 0
-        struct State: BitwiseCopyable { var isOn = false }
-        var assumptions: Assumptions { Assume("the leader is 1") { leader.index == 1 } }
-        var initial: Initial<State> { State() }
-        var actions: Actions<State> { Action("Switch") { s in true } then: { s in s.isOn.toggle() } }
-        static var models: Models { Model("one", One<3>(leader: 2)) }
-      }
-
-      """
-    try workspace.write("one.swift", source)
-    let outcome = try await workspace.run("one.swift", "-D", "n=2", "-D", "leader=1")
-    #expect(outcome.code == 0, "\(outcome.errors)")
+    // A constant that `-D` sets need not be carried over.
+    let led = try await workspace.run("carried.swift", "--model", "led", "-D", "n=2", "-D", "leader=1", "--json")
+    #expect(led.code == 0 && led.output.contains(#""leader":1,"#), "\(led)")
   }
 
   @Test func listOfModelsWhoseConstantsFail() async throws {

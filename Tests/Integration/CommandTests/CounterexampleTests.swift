@@ -154,6 +154,8 @@ import Testing
 
     """
 
+  static let fixture: Fixture = Fixture(name: "reads.swift", source: source)
+
   private static let workspace = Result {
     let workspace = try Workspace()
     try workspace.write("reads.swift", source)
@@ -199,42 +201,9 @@ import Testing
     #expect(try await run("reads.swift --model strict -D home=reader1").contains("is not one of r0, r1"))
   }
 
-  @Test(arguments: [("paid", "owed: 100", "isUrgent"), ("closed", "isUrgent: true", "owed")])
-  func aFieldIsShownWhereverThePropertyReadsIt(model: String, read: String, unread: String) async throws {
-    let output = try await run("reads.swift --model \(model)")
-    #expect(output.contains(read) && !output.contains(unread))
-  }
-
-  @Test func messagesThatLookAlikeKeepTheirOwnArrows() async throws {
-    let diagram = try await run("reads.swift --model 'passed on' --trace-format mermaid")
-    #expect(diagram.contains("p1 as bob\n  participant p2 as dave\n  participant p3 as carol\n"))
-    #expect(diagram.matches(of: /p\d->>p\d: .*/).map(\.0) == ["p1->>p2: ping", "p1->>p3: ping", "p3->>p2: ping"])
-    let drained = try await run("reads.swift --model drained --trace-format mermaid")
-    #expect(drained.contains("p0->>p1: ping, sent at 2\n  p0->>p1: ping\n  Note over p1: 4. Drain"))
-  }
-
-  @Test func aPacketThatIsPutBackKeepsItsArrow() async throws {
-    let diagram = try await run("reads.swift --model 'put back' --trace-format mermaid")
-    #expect(diagram.contains("p0->>p1: ping, sent at 3\n  Note over p1: 5. Defer"))
-    #expect(diagram.contains("p0->>p1: ping, sent at 4\n  Note over p1: 6. Deliver"))
-    #expect(diagram.contains("p0->>p1: ping, sent at 3\n  Note over p1: 7. Deliver"))
-  }
-
-  @Test(arguments: [("Cut", "p0-xp1"), ("Cancel(a0)", "p0-xp1"), ("Fetch(a0, a1)", "p0->>p1"), ("inbox", "p0->>p1")])
-  func aRemovedPacketArrivesOnlyIfItsReceiverTakesIt(model: String, arrow: String) async throws {
-    let diagram = try await run("reads.swift --model '\(model)' --trace-format mermaid")
-    #expect(Set(diagram.matches(of: /p0-\S+p1/).map(\.0)) == [arrow[...]])
-  }
-
-  /// The first delivery is that of the initial message, and the crash destroys the second one.
-  @Test func aDiagramTellsWhatHappensToEachMessageAndProcess() async throws {
-    let diagram = try await run("reads.swift --model wiped --trace-format mermaid")
-    #expect(diagram.contains("p0 as a0\n  participant p1 as a1\n  participant p2 as b0\n"))
-    #expect(
-      !diagram.contains("->>")
-        && diagram.contains("p0-xp1: ping, sent at 2\n  Note over p1: 4. Crash(a1) (fault: crash)"))
-    let lanes = try await run("reads.swift --model wiped --lanes")
-    for text in ["members: {a0, a1}", "a0→a1", "cursor.current: 1 → 2"] { #expect(lanes.contains(text), "\(text)") }
+  @Test func aPacketThatItsReceiverRemovesArrives() async throws {
+    let diagram = try await run("reads.swift --model inbox --trace-format mermaid")
+    #expect(Set(diagram.matches(of: /p0-\S+p1/).map(\.0)) == ["p0->>p1"])
   }
 
   @Test func anArrowStartsWhereItsOwnMessageWasSent() async throws {
@@ -242,16 +211,11 @@ import Testing
     #expect(diagram.contains("p0 as client reader0\n  participant p1 as replica0\n"))
     #expect(diagram.contains("p0->>p1: get\n  Note over p1: 6. get(replica0, reader0)\n"))
     #expect(diagram.contains("p0->>p1: get, sent at 2\n  Note over p1: 7. get(replica0, reader0, late request)\n"))
-    let threads = try await run("reads.swift --model threads --trace-format mermaid")
-    #expect(threads.contains(/2\. first\n  p0--\)p1: put/) && !threads.contains("sent at"))
   }
 
-  @Test(arguments: [40, 120]) func lanesShowChangesAndFaultsAndCutNothing(columns: Int) async throws {
+  @Test(arguments: [40, 120]) func lanesShowFaults(columns: Int) async throws {
     let faulty = try await run("reads.swift --model overtaken --lanes", columns: columns)
     #expect(faulty.contains("(fault:") && faulty.contains("delay)") && !faulty.contains(".at"))
-    let store = try await run("reads.swift --model threads --lanes", columns: columns)
-    #expect(store.contains("put(true, true)") && store.contains("messages leave out (if: always,"))
-    #expect(store.contains("succeeded:") && store.contains("nil →") && !store.contains("…"))
   }
 
   @Test func programsKeepTheirSpelling() async throws {

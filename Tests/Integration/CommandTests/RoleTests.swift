@@ -50,6 +50,8 @@ import Testing
 
     """
 
+  static let fixture: Fixture = Fixture(name: "lock.swift", source: lock)
+
   init() throws { try workspace.write("lock.swift", Self.lock) }
 
   @Test func aCounterexampleCanBePastedAsAScenario() async throws {
@@ -99,14 +101,6 @@ import Testing
     #expect(
       refused.code == 64 && refused.errors.contains("nor a replay token for the model \"careful\""), "\(refused.errors)"
     )
-  }
-
-  @Test func runsOfTicksAreFolded() async throws {
-    let arguments = "lock.swift --model careful --witness late"
-    #expect(
-      try await workspace.shell("\"$distcheck\" \(arguments)").output.contains("4. Tick × 3\n           time: 0 → 3\n"))
-    #expect(try await workspace.shell("\"$distcheck\" \(arguments) --lanes").output.contains("4. Tick × 3\n"))
-    #expect(try await workspace.shell("\"$distcheck\" \(arguments) --full").output.contains("3. Tick\n"))
   }
 
   @Test func itsOwnLogsAreAccepted() async throws {

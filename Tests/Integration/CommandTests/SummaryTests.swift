@@ -37,40 +37,12 @@ import Testing
 
     """
 
+  static let fixture: Fixture = Fixture(name: "good.swift", source: counters)
+
   private static let workspace = Result {
     let workspace = try Workspace()
     try workspace.write("good.swift", counters)
     return workspace
-  }
-
-  private func run(_ arguments: String) async throws -> Outcome {
-    try await Self.workspace.get().shell("\"$distcheck\" \(arguments)", environment: ["COLUMNS": nil])
-  }
-
-  @Test func propertiesComeFirst() async throws {
-    let outcome = try await run("good.swift")
-    #expect(outcome.code == 0)
-    #expect(
-      outcome.stableOutput == """
-        good.swift: 4 models, all as expected (83 states, TIME)
-
-                                                        holds in  and fails, as it should, with
-          ✓ bounded                                     3 models  overshoots=true
-          ✓ node N counts (N = 0–1, assuming fairness)  2 models
-          ✓ no deadlock; reached "moves"
-
-          ✓ small     holds    4 states  nodes=2
-          ✓ large     holds   64 states  nodes=3 top=3
-          ✓ cut       holds*   9 states  nodes=2 top=5 ceiling=2 (1 property)
-          ◆ careless  fails    6 states  nodes=2 overshoots=true
-
-        Checked for nodes=2–3, top=1|3|5, overshoots=false, ceiling=2|9, but not in all combinations, nor
-        with every property.
-        * In "cut", properties were checked only within the state constraint.
-        Nothing is known beyond these bounds. --nightly adds 1 model.
-        never enabled in any model: Idle (guard at good.swift:12)
-
-        """)
   }
 
   @Test func lemmasAndModelsAreCountedUnlessOneFails() async throws {
@@ -145,18 +117,6 @@ import Testing
     let merged = try await workspace.shell(
       #"for n in 1 2; do "$distcheck" two.swift --shard $n/2 --json > $n.json; done; "$distcheck" merge 1.json 2.json"#)
     #expect(merged.stableOutput == output)
-  }
-
-  @Test(arguments: ["--model large", "--verbose"]) func oneModelListsItsProperties(option: String) async throws {
-    let output = try await run("good.swift \(option)").output
-    let lines = """
-          for nodes=3 top=3 overshoots=false ceiling=9
-          holds: "bounded", "node 0 counts", "node 1 counts", no deadlock
-          reached: "moves"
-
-      """
-    #expect(output.contains("  large: holds\n    64 distinct") && output.contains(lines))
-    #expect(output.contains("never enabled: Over"))
   }
 
   @Test(.needs(.terminal)) func progressNamesTheModel() async throws {

@@ -59,7 +59,7 @@ extension [String: String?] {
 
 extension Outcome {
   /// Standard output without what differs from run to run, and without the plan and the lists of constants and
-  /// properties, which `SummaryTests` covers.
+  /// properties, which `StoredReportTests` covers.
   var stableOutput: String {
     output.replacing(/\n    (for \w+=|holds: |reached: |also violated: |not fully checked: |left out: ).*/, with: "")
       .replacing(/\n    plan: .*(\n      no .*, because .*)*/, with: "")
