@@ -109,18 +109,9 @@ import Testing
     #expect(answers.output.contains(#/the same answers: \d+ sat, [1-9]\d* unsat/#), "\(answers.output)")
   }
 
-  /// These models have maps, sets, arithmetic, roles and a network.
-  @Test(arguments: ["strengthened", "right", "service"]) func formulasAgreeWithTheFixture(model: String) async throws {
-    let outcome = try await prove("--model \(model) --self-check 500 --json")
-    #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
-    #expect(outcome.output.contains("\"differences\":[]"))
-    #expect(outcome.output.contains("\"untranslated\":[]"))
-  }
-
   /// The formulas agree with the compiled code for networks, lists, sets, maps and state-dependent parameters.
   /// `Tests/agreement` checks this for all specifications.
   @Test(
-    .needs(.deep),
     arguments: Scale.first(
       1, of: ["token-ring", "two-phase-commit", "paxos", "raft", "pbft", "crdt-set", "crdt-operations"]))
   func formulasAgreeWithTheCode(_ name: String) async throws {
