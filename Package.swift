@@ -138,7 +138,7 @@ let package = Package(
     // An example store whose events are validated against its specification while it runs.
     .executableTarget(name: "ReplicatedStore", dependencies: ["DistCheck"], path: "Examples/ReplicatedStore"),
     // Shared test code: seeded random numbers, random formulas, and helpers that run the executable.
-    .target(name: "TestSupport", dependencies: ["DistCheckTemporal"], path: "Tests/TestSupport"),
+    .target(name: "TestSupport", dependencies: ["CDistCheckEngine", "DistCheckTemporal"], path: "Tests/TestSupport"),
     .testTarget(name: "CommandLineTests", dependencies: ["DistCheckCommandLine", "TestSupport"], exclude: ["Reports"]),
     .testTarget(
       name: "DistCheckTests",

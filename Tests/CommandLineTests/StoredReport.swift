@@ -8,6 +8,13 @@ import Testing
 struct StoredReport {
   static let folder: URL = Checkout.root.appending(path: "Tests/CommandLineTests/Reports")
 
+  struct UnknownName: Error, CustomStringConvertible {
+    let kind: String
+    let name: String
+
+    var description: String { "there is no \(kind) \"\(name)\"; see Documentation/Engine/Testing.md" }
+  }
+
   let merged: MergedShards
 
   init(_ name: String) throws {
@@ -36,9 +43,10 @@ struct StoredReport {
       case "columns": options.columns = try #require(Int(value))
       case "model": model = value
       case "witness": options.witnesses = [value]
-      default: Issue.record("unknown setting: \(setting)")
+      default: throw UnknownName(kind: "setting", name: setting)
       }
     }
+    if let model, events(of: model).isEmpty { throw UnknownName(kind: "model", name: model) }
 
     switch parts[0] {
     case "summary": return summary(options)
@@ -51,7 +59,7 @@ struct StoredReport {
     case "full": options.isFull = true
     case "coverage": options.showsCoverage = true
     case "lanes": options.drawing = { [options] trace, indent in trace.lanes(width: options.columns - indent) }
-    default: Issue.record("unknown view: \(view)")
+    default: throw UnknownName(kind: "view", name: parts[0])
     }
     return details(of: model, options)
   }

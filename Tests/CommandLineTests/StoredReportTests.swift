@@ -5,16 +5,18 @@ import Testing
 
 /// The wording and layout of reports. `Documentation/Engine/Testing.md` explains how to add or update a case.
 @Suite(.timed) struct StoredReportTests {
-  private static func transcripts() throws -> [String] {
+  private static func names() throws -> [String] {
     let files = try FileManager.default.contentsOfDirectory(atPath: StoredReport.folder.path)
-    return files.filter { $0.hasSuffix(".txt") }.map { String($0.dropLast(".txt".count)) }.sorted()
+    return Set(files.compactMap { $0.wholeMatch(of: /(.+)\.(?:json|txt)/).map { String($0.1) } }).sorted()
   }
 
   /// In `NAME.txt`, each line `>>> VIEW` is followed by that view of `NAME.json`. Comments start with `//`.
-  @Test(arguments: try transcripts()) func wording(name: String) throws {
+  @Test(arguments: try names()) func wording(name: String) throws {
     let report = try StoredReport(name)
     let file = StoredReport.folder.appending(path: "\(name).txt")
-    let expected = try String(contentsOf: file, encoding: .utf8).components(separatedBy: "\n")
+    let expected = ((try? String(contentsOf: file, encoding: .utf8)) ?? "").components(separatedBy: "\n")
+    let hasView = expected.contains { $0.hasPrefix(">>> ") }
+    try #require(hasView, "\(file.path) needs a line that names a view, such as `>>> summary`")
 
     var rendered: [String] = []
     for line in expected {
@@ -25,11 +27,23 @@ import Testing
       rendered += try report.text(of: String(line.dropFirst(">>> ".count))).components(separatedBy: "\n")
     }
 
-    if ProcessInfo.processInfo.environment["DISTCHECK_WRITE_REFERENCE"] != nil {
+    if Switches.writesReferences {
       try Data(rendered.joined(separator: "\n").utf8).write(to: file)
-    } else {
-      #expect(rendered == expected, "if the change is intended, run this test with DISTCHECK_WRITE_REFERENCE=1")
+    } else if rendered != expected {
+      let equalLines = zip(rendered, expected).prefix { $0 == $1 }.count
+      Issue.record(
+        """
+        \(file.path):\(equalLines + 1): the text has changed
+        expected: \(expected.dropFirst(equalLines).first ?? "the end")
+        found:    \(rendered.dropFirst(equalLines).first ?? "the end")
+        If the change is intended, run: DISTCHECK_WRITE_REFERENCE=1 swift test --filter StoredReportTests
+        """)
     }
+  }
+
+  @Test(arguments: ["lane", "text; width=60", "text; model=nope"]) func aMistypedViewIsRefused(view: String) throws {
+    let report = try StoredReport("good")
+    #expect(throws: StoredReport.UnknownName.self) { try report.text(of: view) }
   }
 
   @Test(arguments: [60, 80, 120]) func aSummaryFitsTheTerminal(columns: Int) throws {

@@ -15,7 +15,7 @@ import Testing
     let picture = LatticePicture(lattice).svg(
       title: "Consistency models of \(name): each implies those that its lines lead down to")
     let file = Self.documentation.appending(path: "consistency-\(name).svg")
-    if ProcessInfo.processInfo.environment["DISTCHECK_WRITE_REFERENCE"] != nil {
+    if Switches.writesReferences {
       try Data(picture.utf8).write(to: file)
     }
     #expect(try String(contentsOf: file, encoding: .utf8) == picture, "\(file.lastPathComponent) is not current")

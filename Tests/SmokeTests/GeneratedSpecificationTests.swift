@@ -44,7 +44,7 @@ import Testing
 
     for model in models {
       let report = try #require(outcome.report(of: model.name), "\(model.name): \(outcome.errors)")
-      let label: Comment = "model \(model.name)"
+      let label: Comment = "see: distcheck \(file.path) --model '\(model.name)' \(options.joined(separator: " "))"
       #expect(report.string("verdict") == model.verdict, label)
 
       if let allowed = model.distinctStates {

@@ -5,7 +5,11 @@ import Foundation
 package enum Executable {
   package static let url: URL = {
     if let path = ProcessInfo.processInfo.environment["DISTCHECK_TEST_EXECUTABLE"] {
-      return URL(fileURLWithPath: path)
+      let named = URL(fileURLWithPath: path)
+      guard FileManager.default.isExecutableFile(atPath: path), !named.hasDirectoryPath else {
+        fatalError("DISTCHECK_TEST_EXECUTABLE=\(path) is not an executable file. Unset it to test the debug build.")
+      }
+      return named
     }
 
     // However it is run, the test bundle is in the build folder, or in a bundle inside that folder.

@@ -28,7 +28,7 @@ package struct Requirement: Sendable {
 
   /// A program on `PATH`.
   package static func tool(_ name: String, isMandatoryInCI: Bool = false) -> Requirement {
-    Requirement(name: name, isMandatoryInCI: isMandatoryInCI) {
+    Requirement(name: "the program \(name)", isMandatoryInCI: isMandatoryInCI) {
       (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").contains {
         FileManager.default.isExecutableFile(atPath: "\($0)/\(name)")
       }
@@ -84,13 +84,13 @@ package struct Requirement: Sendable {
 
   /// Marks thorough integration tests that take too long for CI.
   package static let deep = Requirement(name: "DISTCHECK_TEST_DEEP=1, or DISTCHECK_TEST_SCALE=2 or more") {
-    ProcessInfo.processInfo.environment["DISTCHECK_TEST_DEEP"] != nil || Scale.factor > 1
+    Switches.isOn("DISTCHECK_TEST_DEEP") || Scale.factor > 1
   }
 
   /// For integration tests that take minutes without the optimiser.
   package static let nightly = Requirement(name: "DISTCHECK_TEST_SCALE=\(Scale.nightly) (nightly)") { Scale.isNightly }
 
-  static let isCI = !(ProcessInfo.processInfo.environment["DISTCHECK_CI"] ?? "").isEmpty
+  static let isCI = Switches.isOn("DISTCHECK_CI")
 }
 
 extension Trait where Self == ConditionTrait {
@@ -98,7 +98,7 @@ extension Trait where Self == ConditionTrait {
   package static func needs(
     _ requirements: Requirement..., sourceLocation: Testing.SourceLocation = #_sourceLocation
   ) -> Self {
-    let reason = "needs " + requirements.map(\.name).joined(separator: ", ")
+    let reason = "needs " + requirements.map(\.name).joined(separator: " and ") + "; see CONTRIBUTING.md"
     return .enabled(Comment(rawValue: reason), sourceLocation: sourceLocation) {
       let isCI = Requirement.isCI
       var areMet = true

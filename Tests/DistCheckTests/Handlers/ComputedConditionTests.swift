@@ -6,6 +6,8 @@ import Testing
 
 /// Races with unnamed conditions that use computed properties.
 @Suite(.timed) struct ComputedConditionTests {
+  init() { QuietTrials.enable() }
+
   private struct Quota: Specification {
     typealias Client = ID<Clients, 2>
     struct Locals: Variables {

@@ -7,6 +7,8 @@ import Testing
 
 /// The search runs a handler in every state to test that dropped requests change nothing, even where no request arrives.
 @Suite(.timed) struct RequestProbeTests {
+  init() { QuietTrials.enable() }
+
   /// The client asks only after the directory has opened. The handler misbehaves only if it was cancelled instead.
   struct Directory: Specification {
     enum Misbehaviour: CaseIterable { case none, loops, traps, isSlow }

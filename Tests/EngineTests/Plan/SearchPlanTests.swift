@@ -78,7 +78,7 @@ import Testing
     let end = text.range(of: "\n\n", range: text.index(before: start)..<text.endIndex)?.lowerBound ?? text.endIndex
     let table = SearchRule.all.map(row).joined(separator: "\n")
 
-    if ProcessInfo.processInfo.environment["DISTCHECK_WRITE_REFERENCE"] != nil {
+    if Switches.writesReferences {
       try text.replacingCharacters(in: start..<end, with: table).write(to: page, atomically: true, encoding: .utf8)
     } else {
       #expect(text[start..<end] == table, "run this test with DISTCHECK_WRITE_REFERENCE=1")

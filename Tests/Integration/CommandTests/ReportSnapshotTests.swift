@@ -32,7 +32,7 @@ import Testing
 
     let report = reproducible(outcome.output)
     let file = Checkout.root.appending(path: "Tests/CommandLineTests/Reports/\(name).json")
-    if ProcessInfo.processInfo.environment["DISTCHECK_WRITE_REFERENCE"] != nil {
+    if Switches.writesReferences {
       try Data(report.utf8).write(to: file)
       return
     }

@@ -46,7 +46,7 @@ import Testing
   private func compare<Description>(
     _ stored: StoredSpecification<Description>, source: String, description: Description
   ) throws {
-    if ProcessInfo.processInfo.environment["DISTCHECK_WRITE_REFERENCE"] != nil {
+    if Switches.writesReferences {
       let encoder = JSONEncoder()
       encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
       let json = try encoder.encode(description) + Data("\n".utf8)
