@@ -147,7 +147,7 @@ def first_failure(copy: Path, variables: dict[str, str], pattern: str) -> str | 
 
 
 def first_test(what: str) -> str | None:
-    """The test that is known to notice a fault, and is therefore tried first."""
+    """The test that is most likely to notice a fault, and is therefore tried first."""
     tests: dict[str, str] = tomllib.loads(Path(__file__).with_name("first-tests.toml").read_text())
     return tests.get(what)
 
