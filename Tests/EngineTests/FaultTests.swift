@@ -51,7 +51,7 @@ nonisolated(unsafe) private var sink = 0
 
 /// An evaluation error in a specification is reported, and the process survives.
 @Suite(.timed) struct FaultTests {
-  init() { QuietTrials.enable() }
+  init() { QuietTraps.enable() }
 
   /// The Swift runtime records each access to a class property on the stack. An access that stayed open after an
   /// evaluation error would conflict with the next access.

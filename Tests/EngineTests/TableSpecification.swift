@@ -1,5 +1,6 @@
 import DistCheck
 import DistCheckTemporal
+import TestSupport
 
 /// A state type whose values are numbered.
 protocol Numbered: BitwiseCopyable {
@@ -14,7 +15,11 @@ struct TableSpecification<State: Numbered>: Specification {
 
   var table: TableSystem
 
-  init(table: TableSystem) { self.table = table }
+  init(table: TableSystem) {
+    // The engine tries out states that have no number, which traps.
+    QuietTraps.enable()
+    self.table = table
+  }
 
   init() {
     self.init(

@@ -8,7 +8,7 @@ let package = Package(
   platforms: [.macOS(.v26)],
   targets: [
     // A link to the support code of the other tests.
-    .target(name: "TestSupport", path: "TestSupport", exclude: ["QuietTrials.swift", "RandomFormulas.swift"]),
+    .target(name: "TestSupport", path: "TestSupport", exclude: ["QuietTraps.swift", "RandomFormulas.swift"]),
     .testTarget(
       name: "CommandTests", dependencies: ["TestSupport"], path: "CommandTests",
       exclude: ["Calls", "Shapes", "Translations"]),

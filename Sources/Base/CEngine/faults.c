@@ -37,6 +37,8 @@ typedef struct guard {
 
 static _Thread_local guard *innermost = NULL;
 
+bool ce_is_guarded(void) { return innermost != NULL; }
+
 bool ce_is_in_trial(void) { return innermost != NULL && !innermost->wantsFrames; }
 
 #define ALTERNATE_STACK (64 * 1024)

@@ -30,6 +30,7 @@ static bool isReportingError(void) {
 }
 
 static FILE *filter = NULL;
+static bool silencesAllGuards = false;
 
 static ssize_t writeFiltered(void *cookie, const char *bytes, size_t count) {
   (void)cookie;
@@ -39,6 +40,8 @@ static ssize_t writeFiltered(void *cookie, const char *bytes, size_t count) {
     funlockfile(filter);
     __builtin_trap();
   }
+  if (silencesAllGuards && ce_is_guarded() && isReportingError()) return (ssize_t)count;
+
   size_t done = 0;
   while (done < count) {
     ssize_t written = write(STDERR_FILENO, bytes + done, count - done);
@@ -58,6 +61,12 @@ void ce_silence_trials(void) {
   filter->_fileno = STDERR_FILENO;  // for a specification that asks for fileno(stderr)
   stderr = filter;
 }
+
+void ce_silence_guards(void) {
+  silencesAllGuards = true;
+  ce_silence_trials();
+}
 #else
 void ce_silence_trials(void) {}
+void ce_silence_guards(void) {}
 #endif

@@ -3,5 +3,8 @@
 
 #include <stdbool.h>
 
+/// Whether this thread is inside a `ce_guard`.
+bool ce_is_guarded(void);
+
 /// Whether this thread's innermost `ce_guard` only tests for failure, and so needs no stack trace or message.
 bool ce_is_in_trial(void);

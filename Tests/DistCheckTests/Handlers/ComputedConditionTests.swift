@@ -6,7 +6,7 @@ import Testing
 
 /// Races with unnamed conditions that use computed properties.
 @Suite(.timed) struct ComputedConditionTests {
-  init() { QuietTrials.enable() }
+  init() { QuietTraps.enable() }
 
   private struct Quota: Specification {
     typealias Client = ID<Clients, 2>

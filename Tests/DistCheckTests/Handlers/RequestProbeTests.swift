@@ -7,7 +7,7 @@ import Testing
 
 /// The search runs a handler in every state to test that dropped requests change nothing, even where no request arrives.
 @Suite(.timed) struct RequestProbeTests {
-  init() { QuietTrials.enable() }
+  init() { QuietTraps.enable() }
 
   /// The client asks only after the directory has opened. The handler misbehaves only if it was cancelled instead.
   struct Directory: Specification {

@@ -282,6 +282,9 @@ ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, boo
 /// is unaffected. Call this once, before other threads print. It works only with glibc.
 void ce_silence_trials(void);
 
+/// The same as ce_silence_trials, but for every ce_guard. This is for tests that trap on purpose.
+void ce_silence_guards(void);
+
 /// Fails this thread's innermost ce_guard with a message. Outside a ce_guard, it prints the message and aborts.
 _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valueCount);
 
