@@ -4,11 +4,11 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The exit code, the counts and the lists of skipped work follow from the entries of the ledger alone.
+/// Tests that the ledger's entries alone determine the exit code, the counts and the lists of skipped work.
 @Suite(.timed) struct LedgerTests {
   private let ledger: Ledger = Ledger()
 
-  /// Opens a file with one model for each outcome. A model with nil stays open.
+  /// Adds a file to the ledger, with one model for each outcome. A nil outcome leaves the model unfinished.
   @discardableResult
   private func open(_ path: String, _ outcomes: [Ledger.Outcome?]) -> Ledger.Entry {
     let file = ledger.open(.file, path, number: ledger.files.count)

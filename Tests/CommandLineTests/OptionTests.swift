@@ -5,7 +5,7 @@ import Testing
 
 @testable import DistCheckCommandLine
 
-/// The command lines that are refused before any file is read.
+/// Tests the command lines that are refused before any file is read.
 @Suite(.timed) struct OptionTests {
   private func refusal(of line: String) throws -> String { try refusal(of: line) { try Command.parsed($0) } }
 
@@ -163,7 +163,8 @@ import Testing
     }
   }
 
-  /// Each option reaches the plan, and the message names it as the user wrote it. `SearchPlanTests` covers the rules.
+  /// Each option is passed to the search plan, and the error message names the option as the user wrote it.
+  /// `SearchPlanTests` covers the rules for conflicts.
   @Test(arguments: [
     ("--lossy bits=32 --storage full", "--lossy and --storage full"),
     ("--lossy bits=32 --checkpoint c", "--lossy and --checkpoint"),

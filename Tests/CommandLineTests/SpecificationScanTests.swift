@@ -3,9 +3,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Which files count as specifications. This is decided before the compiler runs.
+/// Tests which files count as specifications. This is decided before the compiler runs.
 @Suite(.timed) struct SpecificationScanTests {
-  /// The names of the specifications in a source, or the exit code and the reason with which it is refused.
+  /// Returns the names of the specifications in `source`, or the exit code and reason if the source is refused.
   private func scan(_ source: String) throws -> String {
     let workspace = try Workspace()
     defer { withExtendedLifetime(workspace) {} }

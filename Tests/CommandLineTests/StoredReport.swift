@@ -23,7 +23,7 @@ struct StoredReport {
     merged = try MergedShards(reader)
   }
 
-  /// The results from which exports are written, for one model or for all.
+  /// Collects the results to export, for one model or for all models.
   func run(model: String? = nil) -> Run {
     let collector = RunRecorder()
     collector.ledger = merged.ledger

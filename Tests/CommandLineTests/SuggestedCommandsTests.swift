@@ -6,7 +6,7 @@ import Testing
 
 @testable import DistCheckCommandLine
 
-/// The commands that a long or stopped search suggests.
+/// Tests the commands that a long or stopped search suggests.
 @Suite(.timed) struct SuggestedCommandsTests {
   private func commands(_ line: String, _ values: ConstantValues = []) throws -> [String] {
     let sizes = [JSON.Member(key: "clients", value: 3), JSON.Member(key: "keys", value: 2)]

@@ -2,7 +2,7 @@ import DistCheck
 import TestSupport
 import Testing
 
-/// The ways to write an action and an initial state.
+/// Tests the ways to write an action and an initial state.
 @Suite(.timed) struct ActionTests {
   struct State: BitwiseCopyable {
     var votes = Three.Map<Color>(.red)

@@ -18,7 +18,7 @@ import TestSupport
     }
   }
 
-  /// More than eight bytes, so that it is compared byte by byte.
+  /// An element larger than eight bytes, which is therefore compared byte by byte.
   struct Wide: Hashable {
     var first: UInt16
     var between = Bounded<0, 9>(7), behind = Bounded<0, 9>(8), last = Bounded<0, 9>(9)
@@ -131,7 +131,7 @@ import TestSupport
     }
   }
 
-  /// A parameter ranges over the elements, each once.
+  /// An action that chooses from a bag has one instance for each distinct element.
   @Test func choosing() throws {
     var bag = Bag<3, Color>()
     for color in [Color.red, .blue, .red] { bag.insert(color) }

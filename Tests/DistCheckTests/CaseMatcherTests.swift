@@ -4,7 +4,7 @@ import Testing
 
 @testable import DistCheckLanguage
 
-/// How `On` takes messages apart, compared with Swift's own `if case`, for each way in which Swift lays out an enum.
+/// Compares the pattern matching of `On` with Swift's `if case`, for every kind of enum layout.
 @Suite(.timed) struct CaseMatcherTests {
   enum Color: Enumeration { case red, green, blue }
   /// These enums store their tag in spare bits, in a separate byte, in unused payload patterns, and in several bytes.

@@ -37,7 +37,8 @@ private struct Table: Specification {
   func mayStop(_ s: State) -> Bool { s.value[0] != nil && s.value[1] != nil }
 }
 
-/// A correct table whose replies `change` can alter. `change` receives the keys that were put, oldest first.
+/// A driver for a correct table. Tests alter its replies with `change`, which receives the keys written
+/// so far, oldest first.
 private struct TableDriver: Driver {
   let isThin: Bool
   let change: ([Int]) -> Reply
@@ -67,7 +68,7 @@ private struct TableDriver: Driver {
   }
 }
 
-/// How `drive` interprets each field of a reply.
+/// Tests how `drive` interprets each field of a reply.
 @Suite(.timed) struct DriveReplyTests {
   private func run(thin: Bool, replay: String? = nil, _ change: @escaping ([Int]) -> Driver.Reply) throws -> DriveReport
   {

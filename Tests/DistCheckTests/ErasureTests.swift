@@ -75,7 +75,8 @@ import Testing
     #expect(replay.violated == (reader == .liveness ? ["heads"] : []))
   }
 
-  /// The first depth stops the search after it has found the late read, and the second stops it before.
+  /// The search learns late that a variable is read. The first depth limit stops it after that point, and the second
+  /// stops it before.
   @Test(arguments: Scale.first(small: 1, ci: 2, of: [153, 50]))
   func aCheckpointKeepsWhatWasLearned(depth: Int) throws {
     let workspace = try Workspace()
@@ -88,7 +89,7 @@ import Testing
     #expect(resumed.distinctStates == (try check(LateReader(reader: .line))).distinctStates)
   }
 
-  /// The default of a local singles out one identity, though no initial state does.
+  /// A local variable's default value names a specific node, although the initial state is symmetric.
   struct Pairing: Specification {
     typealias Node = ID<Nodes, 3>
     struct Locals: Variables { var peer: Node = 0 }

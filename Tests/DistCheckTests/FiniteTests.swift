@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// Identities, bounded integers, enumerations and optionals.
+/// Tests identities, bounded integers, enumerations and optionals.
 @Suite(.timed) struct FiniteTests {
   typealias Signed = Bounded<-2, 2>
   typealias Wide = Bounded<-1000, 1000>
@@ -81,7 +81,8 @@ import Testing
     value += Signed(-1)
     value -= Bounded<1, 900>(3)
     #expect(value == -3)
-    // The variable is local, because a failure in the middle of an access never ends that access.
+    // Each closure uses its own variable, because an evaluation error in `-=` or `+=` skips the end of Swift's
+    // exclusive access to the variable.
     expectFault("-4 is below -3, the lower end of a Bounded") {
       var value: Small = -3
       value -= 1

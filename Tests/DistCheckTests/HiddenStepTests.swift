@@ -81,7 +81,7 @@ import Testing
     }
   }
 
-  /// Its goal is true only of the representative of a state outside the constraint.
+  /// A specification whose goal holds only in the view's representative of a state outside the state constraint.
   struct Mirage: Specification {
     struct State: Variables { var isOver = false, isMarked = false }
     var actions: Actions<State> { Action("End") { s in s = State(isOver: true, isMarked: true) } }

@@ -44,7 +44,7 @@ import Testing
     }
   }
 
-  /// For each step its process, and then the messages that it sends (+), receives (-) and drops (x).
+  /// Describes each step by its process, followed by the messages that it sends (+), receives (-) and drops (x).
   private func story<S: Specification>(_ specification: S, _ steps: String...) throws -> [String] {
     let trace = try #require(try check(Scenario("", specification) { for step in steps { step } }).scenarioTrace)
     return trace.interactions.dropFirst().map { interaction in

@@ -168,7 +168,7 @@ import Testing
       ["first({n0, n1, n2})", "first({})", "second([n0: true, n1: true, n2: true])", "neither"])
   }
 
-  /// The tag is in bits that no payload uses.
+  /// Tests an enum whose tag is stored in bits that no payload uses.
   @Test func tagInSpareBits() throws {
     #expect(MemoryLayout<Tagged>.size == 2)
     try expectDistinct(
@@ -257,7 +257,7 @@ import Testing
     }
   }
 
-  /// Types that are declared inside a function.
+  /// Tests types that are declared inside a function.
   @Test func localTypes() throws {
     enum Local { case number(UInt8), flag(Bool) }
     enum Outer { case local(Local), nothing }

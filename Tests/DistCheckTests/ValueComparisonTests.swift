@@ -2,9 +2,10 @@ import Testing
 
 @testable import DistCheckLanguage
 
-/// After a change of size, a constant that is mistaken for its default loses the value that the model gave it.
+/// Tests how a constant is compared with its default. If the two are wrongly considered equal, resizing the model loses
+/// the constant's value.
 @Suite struct ValueComparisonTests {
-  /// Its `==` ignores all fields.
+  /// A type whose `==` ignores all fields.
   private struct Settings<Extra>: Hashable {
     var retries: Int
     var extra: Extra

@@ -2,7 +2,7 @@ import Testing
 
 @testable import DistCheckDriver
 
-/// LLVM is told only about functions that a closure has certainly captured.
+/// Tests that closure inlining replaces an indirect call only if the captured function is known for certain.
 struct ClosureInliningTests {
   /// The IR of a function that captures `guard` in a closure context. The instructions in `use` then use the context
   /// and the forwarder `loopTA`.

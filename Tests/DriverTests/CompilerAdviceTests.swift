@@ -4,7 +4,7 @@ import Testing
 
 @testable import DistCheckDriver
 
-/// Advice for messages of Swift 6.3. In each source, `^` marks the position of the error.
+/// Tests the hints added to Swift 6.3's error messages. In each source, `^` marks the position of the error.
 @Suite(.timed) struct CompilerAdviceTests {
   private static let constant: String = "cannot assign to property: 's' is a 'let' constant"
   private static let immutable: String = "left side of mutating operator isn't mutable: 'self' is immutable"

@@ -120,7 +120,7 @@ struct CopyRemovalTests {
     #expect(CopyRemoval.apply(to: text) == text)
   }
 
-  /// A copy of a copy.
+  /// Tests a copy of a copy.
   @Test func chain() {
     let copy = """
         %9 = alloca i64, align 8

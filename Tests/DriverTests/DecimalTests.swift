@@ -2,7 +2,7 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// How the bounds of a quantity are printed.
+/// Tests how the bounds of a quantity are printed.
 @Suite(.timed) struct DecimalTests {
   @Test func decimalsAreRoundedOutward() {
     #expect([decimal(0.1, .down), decimal(0.1, .up), decimal(0.1)] == ["0.09999999", "0.1000001", "0.1"])

@@ -3,7 +3,7 @@ import Testing
 
 @testable import DistCheckDriver
 
-/// Members of a log mapping that Swift would ignore.
+/// Tests the diagnostics for members of a log mapping that Swift would silently ignore.
 @Suite(.timed) struct MappingMemberTests {
   private func complaint(_ members: String) -> String? {
     MappingMembers(of: "M", in: "struct M<let n: Int>: LogMapping { \(members) }").complaint

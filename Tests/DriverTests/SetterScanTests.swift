@@ -2,7 +2,7 @@ import Testing
 
 @testable import DistCheckDriver
 
-/// The check for races relies on knowing that a source has no setter.
+/// Tests the detection of property setters in source code. The race check needs to know whether a file has any.
 struct SetterScanTests {
   @Test(arguments: ["get { a } set { a = newValue }", "get{a}set{a=newValue}", "set\n  {", "mutating set (value) {"])
   func aSetterIsFound(source: String) { #expect(GeneratedSource.hasSetter(source)) }

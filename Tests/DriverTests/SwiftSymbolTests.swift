@@ -24,9 +24,9 @@ struct SwiftSymbolTests {
     // Types with misleading names.
     ("$s20CheckedSpecification15SuccessorBufferV1fyS2iFZ", ""),
     ("$s20CheckedSpecification15SbSVcfU_6modelsV1fyS2iFZ", ""),
-    // A closure in the user's extension of a type of the library.
+    // A closure in a user's extension of a library type.
     ("$s17DistCheckLanguage6ActionV20CheckedSpecificationE4mineySbSVcSpyAD16SuccessorBufferSVGFZSbSVcfU_", ""),
-    // The library's code, specialised for a type with such a name.
+    // Library code that is specialised for a type with a misleading name.
     ("$s17DistCheckLanguage3LogV5countSivg20CheckedSpecification15SuccessorBufferV_Tg5", ""),
     (".str.4.DATA", ""),
   ]

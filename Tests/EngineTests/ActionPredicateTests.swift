@@ -3,7 +3,6 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// Compares `enabled` and `taken` in formulas with predicates that call the guards and effects directly.
 private enum PlaceKind {}
 private typealias Place = ID<PlaceKind, 3>
 private typealias Level = Bounded<0, 2>
@@ -23,7 +22,7 @@ private struct State: BitwiseCopyable, Equatable {
   }
 }
 
-/// The small form leaves the last node idle, and has room for only one element in the bag and in the network.
+/// A plain `swift test` leaves the last node idle, and limits the bag and the network to one element each.
 private let activeNodes = Scale.size(small: 2, ci: 3)
 private let room = Scale.size(small: 1, ci: 2)
 
@@ -53,12 +52,13 @@ private func receive(_ message: Message, stays: Bool) -> Instance {
     }
   )
 }
-/// Changes nothing where the level is zero already.
+/// Resets a node's level to zero. If the level is already zero, the step changes nothing.
 private func reset(_ node: Place) -> Instance {
   let isActive: Bool = node.index < activeNodes
   return ({ isActive && $0.level[node] != 1 }, { $0.level[node] = 0 })
 }
 
+/// Compares `enabled` and `taken` in formulas with predicates that call the guards and effects directly.
 @Suite(.timed) struct ActionPredicateTests {
   private func specification(@PropertiesBuilder<State> _ properties: () -> Properties<State>) -> Sketch<State> {
     Sketch(

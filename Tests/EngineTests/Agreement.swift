@@ -2,11 +2,12 @@ import Testing
 
 @testable import DistCheckKernel
 
-/// Compares what the engine found with the reference.
+/// Compares the engine's result with the naive reference search.
 ///
 /// - Parameters:
-///   - radices: For each action, how many values each parameter has; arguments are integers, the first changes fastest.
-///   - value: How the engine shows a numbered state.
+///   - radices: The number of values of each parameter, by action. Arguments are integers, and the
+///     first changes fastest.
+///   - value: Converts a state number to the value that the engine reports.
 func expectAgreement(
   _ result: CheckResult, _ table: TableSystem, radices: [[Int]], seed: Int, value: (Int) -> Value
 ) {
@@ -97,7 +98,7 @@ private func number(_ argument: Value) -> Int? {
   }
 }
 
-/// Every step of the trace is one that the tables allow.
+/// Expects every step of the trace to be a transition of `table`.
 func expectExecution(
   _ trace: Trace, _ table: TableSystem, radices: [[Int]], seed: Int, value: (Int) -> Value
 ) {

@@ -53,7 +53,7 @@ import Testing
     func mayStop(_ s: State) -> Bool { rests(s) }
   }
 
-  /// The first asymmetry on the states within three steps.
+  /// Returns the first asymmetry found within three steps of the initial state.
   private func find(_ specification: Work, thorough: Bool = true, seeds: Range<Int> = 0..<1) throws -> Flaw? {
     let system = try specification.lowered()
     #expect(system.interchangeable.map(\.name) == ["Worker"])
@@ -128,7 +128,8 @@ import Testing
     #expect(try find(Work(mark: { $0.marks[0] = value }))?.place == "action Rest")
   }
 
-  /// The model has two orbits, and one leader is special.
+  /// An election with only two orbits: with and without a leader. Its invariant breaks symmetry by
+  /// singling out one node.
   struct Election: Specification {
     typealias Node = ID<Worker, 5>
     var special = 0

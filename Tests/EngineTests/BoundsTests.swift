@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// A search that is cut short says so, and never that everything holds.
+/// A search that stops at a limit must report that, and must never claim that the properties hold.
 @Suite(.timed) struct BoundsTests {
   /// A counter that never stops.
   private var counter: Sketch<UInt64> {

@@ -14,7 +14,8 @@ import TestSupport
   typealias C = ID<KindA, 4>
   static var kinds: [Layout.IdentityKind] { [A.kind, B.kind] }
 
-  /// The canonical form is in the orbit, and is the same for the whole orbit. Then it differs between orbits, too.
+  /// Expects all permutations of a state to have the same canonical form, and that form to be one of the permutations.
+  /// It follows that different orbits have different forms.
   private func expectCanonical<State: Permutable>(
     _: State.Type, kinds: [Layout.IdentityKind] = Self.kinds, a: Int = 3, b: Int = 3, count: Int = 150,
     sourceLocation: Testing.SourceLocation = #_sourceLocation
@@ -185,7 +186,7 @@ import TestSupport
 
   // MARK: Known counts
 
-  /// Binary relations up to isomorphism (OEIS A000595).
+  /// Counts binary relations up to isomorphism (OEIS A000595).
   @Test func relationsUpToIsomorphism() throws {
     try expectRelations(A.self, count: 104)
     if !Scale.isSmall { try expectRelations(C.self, count: 3_044) }

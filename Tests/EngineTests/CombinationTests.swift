@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckSearch
 import TestSupport
 
-/// Random small specifications under every combination of strategy, threads, symmetry and storage.
+/// Checks small random specifications under every combination of strategy, threads, symmetry and storage.
 ///
 /// They are symmetric by construction: each rule applies to every node, and can only count the other nodes.
 @Suite(.timed) struct CombinationTests {

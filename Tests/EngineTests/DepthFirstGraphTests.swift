@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// Depth-first search on graphs that can be computed by hand, and its bounds.
+/// Tests depth-first search and its limits on graphs whose results can be computed by hand.
 @Suite(.timed) struct DepthFirstGraphTests {
   enum Item {}
 
@@ -53,7 +53,8 @@ import Testing
     }
   }
 
-  /// More successors than fit into the expander's block. At the nightly scale, they also overflow a chunk of the arena.
+  /// One state has more successors than fit into the expander's block. At the nightly scale, they also overflow a chunk
+  /// of the arena.
   @Test(arguments: strategies) func star(strategy: SearchOptions.Strategy) throws {
     if Scale.isNightly {
       try expectStar(Bounded<0, 49_999>.self, strategy)

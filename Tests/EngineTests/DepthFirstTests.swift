@@ -3,11 +3,11 @@ import DistCheckEngine
 import Testing
 import TestSupport
 
-/// Depth-first search and iterative deepening, compared with breadth-first search over tables.
+/// Compares depth-first search and iterative deepening with a naive breadth-first search.
 @Suite(.timed) struct DepthFirstTests {
   private typealias Strategy = SearchOptions.Strategy
 
-  /// A random system, in two forms.
+  /// A random system, both as transition tables and in the engine's representation.
   private struct Sample {
     var table: TableSystem
     var system: TransitionSystem

@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// The determinism check that every search runs on a sample, even in tests, where hashing is not deterministic.
+/// Tests the determinism check that every search runs on a sample, even in tests, where hashing is not deterministic.
 @Suite(.timed) struct DeterminismCheckTests {
   struct Coin: Specification {
     struct State: BitwiseCopyable { var n: UInt8 = 0 }
@@ -28,7 +28,8 @@ import Testing
     #expect(!result.isEngineFault)
   }
 
-  /// The order of a set depends on where it is in memory, unless hashing is deterministic.
+  /// A specification that depends on a set's iteration order. Unless hashing is deterministic, that order varies with
+  /// the set's address.
   struct Hashed: Specification {
     /// Keeps the sets alive, so that the allocator cannot reuse their addresses.
     static let kept = Mutex<[Set<Int>]>([])
@@ -47,7 +48,7 @@ import Testing
   }
 
   @Test func orderOfASet() throws {
-    // The check is a sample: occasionally, all sets that it makes begin with the same element.
+    // Retry a few times, because the check only takes a sample, and all sampled sets may begin with the same element.
     var result = try check(Hashed())
     for _ in 0..<4 where result.verdict == .holds { result = try check(Hashed()) }
     #expect(result.verdict == .specificationError)

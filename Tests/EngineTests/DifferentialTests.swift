@@ -4,9 +4,9 @@ import DistCheckEngine
 import Testing
 import TestSupport
 
-/// Random systems, explored by the engine and by a search over tables.
+/// Compares the engine with a naive search on random systems.
 ///
-/// Serialised, because the choice of the portable code is global.
+/// The tests run one at a time, because the switch that selects the portable code is global.
 @Suite(.timed, .serialized) struct DifferentialTests {
   @Test(arguments: [false, true]) func systemsOverRandomLayouts(portably: Bool) {
     ce_work_portably(portably)

@@ -145,7 +145,8 @@ import Testing
       let found = (result.faults?.fewest ?? []).map { count in
         Self.kinds.map { kind in count.counts.first { $0.kind == kind }?.count ?? 0 }
       }
-      // Nothing is checked where no initial state is within the constraint.
+      // Skip systems whose initial states are all outside the state constraint, because the search
+      // checks nothing there.
       guard result.stopReason != .constraint else { continue }
       #expect(Set(found) == expected && found.count == expected.count, "seed \(seed): \(found), not \(expected)")
       #expect(found.map { $0[0] + $0[1] } == found.map { $0[0] + $0[1] }.sorted(), "seed \(seed)")
@@ -154,7 +155,7 @@ import Testing
     #expect(broken > Scale.share(of: 50) && unbroken > Scale.share(of: 50), "\(broken), \(unbroken)")
   }
 
-  /// A plain search within the budget that the verdict names finds nothing either.
+  /// If the search for the fewest faults reports that a budget is safe, a plain search with that budget must agree.
   @Test(arguments: ["a=1", "b=any", "a=any,b=1", "none", "1"])
   func fewestFaultsClaimNoMore(text: String) throws {
     let budget = try #require(FaultBudget(text))

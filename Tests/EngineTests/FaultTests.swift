@@ -183,7 +183,8 @@ nonisolated(unsafe) private var sink = 0
     try expect(outcome, kind, place: "property \"invariant\"", steps: 1, lastTitle: "Initial state")
   }
 
-  /// A struct, because initial states, actions and assumptions have to be computed late.
+  /// A specification with an evaluation error at `place`. Unlike `Sketch`, it computes its initial states, actions and
+  /// assumptions only when the checker asks for them.
   private struct Failing: Specification {
     var kind = Kind.overflow
     var place = "initial"
@@ -258,7 +259,7 @@ nonisolated(unsafe) private var sink = 0
     }
   }
 
-  /// The action is known even when the block has been emptied in the middle of its instances.
+  /// The report names the failing action instance, even if earlier instances have already filled a block of successors.
   @Test func afterAFullBlock() throws {
     typealias Leaf = Bounded<0, 999>
     let result = try DistCheck.check(

@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckSearch
 import TestSupport
 
-/// Graphs whose counts can be computed by hand.
+/// Tests the search on graphs whose state counts can be computed by hand.
 @Suite(.timed) struct GraphTests {
   enum Item {}
 
@@ -154,7 +154,8 @@ import TestSupport
         s.swapAt(k.value, k.value + 1)
       }
     }
-    // An adjacent transposition changes the number of inversions, 0 to 21, by one.
+    // Each swap of neighbours changes the number of inversions by one. That number ranges from 0 to 21,
+    // so the depth is 22.
     try expect(sort, distinct: 5040, generated: 1 + 6 * 5040, depth: 22)
   }
 

@@ -5,7 +5,8 @@ import Testing
 
 @testable import DistCheckSearch
 
-/// Loops that are built greedily, once the search for shortest ones has used up its budget.
+/// Tests the greedy construction of a counterexample's loop, which takes over when the search for the shortest loop
+/// runs out of budget.
 @Suite(.timed) struct GreedyLoopTests {
   /// Two fair components, and a step from the first to the second. Only the second has a strongly fair action.
   struct TwoComponents: Specification {

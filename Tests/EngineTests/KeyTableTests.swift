@@ -13,7 +13,7 @@ import Testing
     return try KeyTable(size, thresholds)
   }
 
-  /// Whether the table contains exactly these keys, whether it is read by slot, by key or by block.
+  /// Whether the table contains exactly these keys. Checks access by slot, by key and by block.
   private func holds(_ table: KeyTable, _ labels: [UInt64: UInt64], trying others: [UInt64] = []) -> Bool {
     guard table.filter({ $0 != 0 }).sorted() == labels.map({ $1 << 56 | $0 }).sorted() else { return false }
     let block = SuccessorBlock(stateWords: 1, width: 1, memoWidth: 0)

@@ -5,7 +5,7 @@ import DistCheckSearch
 import TestSupport
 import Testing
 
-/// What a search that cannot finish says about its size, and which reductions it suggests.
+/// Tests the size information and the suggested reductions that are reported when a search cannot finish.
 @Suite(.timed) struct LargeModelAdviceTests {
   private struct Letter: BitwiseCopyable, NetworkMessage {
     var number: Bounded<0, 7>
@@ -16,7 +16,7 @@ import Testing
     var network: Network<8, Letter> = Network(.unordered)
   }
 
-  /// Sends no message in its first 130 states.
+  /// A system that sends no message in its first 130 states.
   private func mail(fails: Bool = false, @PropertiesBuilder<Mail> properties: () -> Properties<Mail> = { [] }) throws
     -> TransitionSystem
   {

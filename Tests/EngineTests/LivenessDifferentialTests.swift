@@ -6,13 +6,13 @@ import Testing
 @testable import DistCheckSearch
 import TestSupport
 
-/// Random systems with random fairness and random temporal properties.
+/// Compares the liveness check with a naive reference, on random systems with random fairness and temporal properties.
 @Suite(.timed) struct LivenessDifferentialTests {
   func table<State: Numbered>(_ type: State.Type, states: Int, using generator: inout SplitMix64) -> TableSystem {
     let radices = TableSpecification<State>.radices
     var table = TableSystem.random(
       stateCount: State.count, instanceCounts: radices.map { $0.reduce(1, *) }, using: &generator)
-    // Few states allow an exhaustive comparison, and only the temporal properties can be violated.
+    // Keep the system small enough for an exhaustive comparison, and let only the temporal properties be violated.
     for action in table.actions.indices {
       for state in 0..<State.count {
         table.actions[action][state] = table.actions[action][state].map { $0.map { $0 % states } }
@@ -42,7 +42,7 @@ import TestSupport
           return (0..<ordinals).filter { chosen.contains(isByFirst ? $0 % 2 : $0) }.map { state * 16 + $0 }
         })
     }
-    // Parameters of one type, at different positions.
+    // Sometimes form a fairness group from parameters that have the same type but different positions.
     if generator.chance(0.2) {
       let fairness: Fairness = Bool.random(using: &generator) ? .weak : .strong
       table.fairness[2] = fairness.each(0).together("bit")
@@ -99,9 +99,9 @@ import TestSupport
   private func isCut(_ graph: LivenessGraph, _ property: TemporalProperty, outside: Int) throws -> Bool {
     let atoms = property.stateAtoms
     let automaton = try BuchiAutomaton(property.formula.negated, entryAtoms: atoms)
-    // Such a violation could begin beyond the constraint.
+    // If a violation can begin in any state, it could also begin outside the state constraint.
     if automaton.entersAnywhere { return outside > 0 }
-    // A state and an automaton state, which is -1 before the automaton is entered.
+    // Each node pairs a system state with an automaton state, which is -1 until the automaton is entered.
     var pending = graph.initial.map { [$0, -1] }
     var seen: Set<[Int]> = []
     while let node = pending.popLast() {
@@ -255,7 +255,7 @@ import TestSupport
     }
   }
 
-  /// Expects that the fairness which is reported to exclude a behaviour really excludes it.
+  /// When the report says that a fairness assumption would rule out the counterexample, checks that it really does.
   private func expectExclusions(
     _ property: CheckResult.Property, _ trace: Trace, _ system: TransitionSystem, _ label: Comment
   ) throws {

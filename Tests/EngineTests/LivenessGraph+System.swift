@@ -3,13 +3,13 @@ import DistCheckTemporal
 @testable import DistCheckKernel
 
 extension LivenessGraph {
-  /// The graph of a system whose only property is a temporal one.
+  /// Builds the graph of a system that has a single, temporal property.
   init(_ system: TransitionSystem) {
     guard case .temporal(let property) = system.properties[0].predicate else { fatalError("no temporal property") }
     self.init(system, property)
   }
 
-  /// The graph of a system, by exploring it state by state.
+  /// Builds the graph of a system by exploring it state by state.
   ///
   /// Under per-instance fairness, the arguments identify the instance.
   init(_ system: TransitionSystem, _ property: TemporalProperty) {

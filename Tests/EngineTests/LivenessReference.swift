@@ -1,7 +1,7 @@
 import DistCheckEngine
 import DistCheckTemporal
 
-/// A system as an explicit graph, with the conditions of fairness that its steps satisfy.
+/// An explicit state graph whose edges are labelled with the fairness conditions that they satisfy.
 struct LivenessGraph {
   struct Edge {
     /// The successor state, or nil if that state is not explored.
@@ -10,20 +10,21 @@ struct LivenessGraph {
   }
 
   var initial: [Int]
-  /// For each state: all instances that change it.
+  /// The outgoing edges of each state, one for each action instance that changes the state.
   var edges: [[Edge]]
   /// The strength of each fairness condition.
   var strengths: [Fairness.Strength?]
   /// The action that each condition belongs to, if known.
   var actions: [String] = []
-  /// The atoms that are true of a step.
+  /// Returns the atomic propositions that hold for a step, as a bit mask.
   var letter: (_ before: Int, _ after: Int) -> UInt64
 }
 
 /// A naive search for the shortest fair lassos that violate a formula. From every node of the product with the
 /// automaton, it searches breadth-first over pairs of a node and everything seen on the path.
 ///
-/// The automaton is tested by itself, and every lasso is judged by the formula. Nothing else is shared with the engine.
+/// Only the automaton is shared with the engine. It has its own tests, and every lasso is also checked
+/// directly against the formula.
 struct LivenessReference {
   let graph: LivenessGraph
   private let automaton: BuchiAutomaton
@@ -38,7 +39,7 @@ struct LivenessReference {
     var automaton: Int
   }
 
-  /// A node, and what was seen since a loop began.
+  /// A node, with the acceptance marks and fairness conditions seen since the start of the loop.
   private struct Visit: Hashable {
     var node: Node
     var marks: UInt64 = 0
@@ -67,7 +68,7 @@ struct LivenessReference {
     graph.strengths.indices.reduce(0) { graph.strengths[$1] == strength ? $0 | 1 << UInt64($1) : $0 }
   }
 
-  /// The number of steps of a shortest lasso, stem and loop together; nil when there is none.
+  /// Returns the number of steps in the shortest lasso (stem plus loop), or nil if there is no lasso.
   func shortest() -> Int? {
     // Computes the depths of the states, and then of the product nodes. Entering the automaton takes no step.
     var depths: [Node: Int] = [:]

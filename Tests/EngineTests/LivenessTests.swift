@@ -79,7 +79,7 @@ private struct Relay: Specification {
 
 extension Bounded: NetworkMessage {}
 
-/// Liveness cases that the random systems do not cover.
+/// Tests liveness cases that the random systems do not cover.
 @Suite(.timed) struct LivenessTests {
   private func verdict(_ models: Models, _ name: String) throws -> CheckResult.Property {
     let model = try #require(models.first { $0.name == name })
@@ -132,7 +132,7 @@ extension Bounded: NetworkMessage {}
     }
   }
 
-  /// Formulas whose negation no behaviour, or every one, satisfies.
+  /// Tests formulas that hold for every behaviour or for none.
   @Test func trivialFormulas() throws {
     struct Trivial: Specification {
       struct State: BitwiseCopyable { var isDone = false }

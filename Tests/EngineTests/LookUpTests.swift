@@ -70,7 +70,8 @@ import Testing
     }
   }
 
-  /// The portable code extracts the numbers of a group of states at once. The reference takes one bit at a time.
+  /// Compares `ce_extract_halves`, which processes many states at once, with a reference that extracts
+  /// one bit at a time.
   @Test(arguments: [false, true]) func numbersOfHalves(portably: Bool) {
     ce_work_portably(portably)
     defer { ce_work_portably(false) }

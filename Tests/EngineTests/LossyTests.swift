@@ -84,8 +84,8 @@ import TestSupport
     return try cube.lowered()
   }
 
-  /// Stores that omit enough of the hypercube for statistics. A small cube leaves a hash table nearly empty, so below
-  /// the nightly scale there is only a bit array, with four bits for each state.
+  /// Stores that omit enough of the hypercube's states for a statistical test. A small cube leaves a hash table nearly
+  /// empty, so below the nightly scale the only store is a bit array with four bits per state.
   static let crowded: [SearchOptions.Lossy] =
     Scale.isNightly
     ? [
@@ -133,7 +133,7 @@ import TestSupport
       #expect(result.generatedStates == generated)
       #expect(result.depth == dimensions + 1)
       #expect(result.loss!.expectedOmissions < 0.01)
-      // In a nearly empty table, no two states need ever be compared.
+      // At the small scale the table is nearly empty, so the expected number of omissions can be exactly zero.
       if !Scale.isSmall { #expect(result.loss!.expectedOmissions > 0) }
     }
   }

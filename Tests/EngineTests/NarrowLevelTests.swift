@@ -6,7 +6,8 @@ import Testing
 @testable import DistCheckSearch
 
 extension TableSystem {
-  /// Hundreds of levels, most with a few states and some with dozens. Any findings are in the deeper half.
+  /// A random system with hundreds of levels, most with a few states and some with dozens. Any findings
+  /// are in the deeper half.
   static func deep(stateCount: Int, using generator: inout SplitMix64) -> TableSystem {
     let reach = (0...stateCount / 100).map { _ in [1, 1, 2, 3, 40].randomElement(using: &generator)! }
     func late(_ probability: Double) -> Set<Int> {
@@ -89,8 +90,8 @@ extension TableSystem {
     }
   }
 
-  /// A chunk for each level would take 120 MB, or 6 GB at the nightly scale. The table has room for the states, but
-  /// at the nightly scale their items go to disk.
+  /// Allocating one chunk per level would take 120 MB, or 6 GB at the nightly scale. The states fit in the table, but
+  /// at the nightly scale their frontier entries are spilled to disk.
   @Test func manyLevelsKeepToTheMemory() throws {
     let last = Scale.size(2_000, nightly: 100_000)
     let folder = workspace.folder.path
@@ -101,7 +102,8 @@ extension TableSystem {
     if Scale.isNightly { #expect(result.spilledBytes > 0) }
   }
 
-  /// A worker may take a chunk in every level, and then find that another one has stored the state.
+  /// A worker's chunk stays empty if another worker stores the state first. This can happen at every level, so empty
+  /// chunks must be reused.
   @Test func emptyChunksAreUsedAgain() throws {
     let arena = try FrontierArena(entryWords: 1)
     defer { arena.deallocate() }

@@ -14,7 +14,7 @@ import Testing
     struct State: Variables { var term = Node.Map(0) }
 
     var limit = 2
-    /// The node that one part of the specification singles out, beyond the limit only.
+    /// The node that `part` treats differently from the others, but only outside the state constraint.
     var node = 0
     var part = Part.invariant
 
@@ -51,7 +51,7 @@ import Testing
     }
   }
 
-  /// The last state within the constraint is its own image under every permutation of nodes.
+  /// A specification whose last state within the constraint is unchanged by every permutation of the nodes.
   private struct Lockstep: Specification {
     typealias Node = ID<Nodes, 3>
     typealias Key = ID<Keys, 2>

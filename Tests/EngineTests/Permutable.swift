@@ -240,7 +240,8 @@ struct CanonicalForms<State: BitwiseCopyable> {
 
   func deallocate() { canonicalizer.deallocate() }
 
-  /// The significant bits of a value. Code that is not specialised leaves garbage in short payloads, which is cleared.
+  /// Returns the significant bits of a value, after clearing the garbage that unspecialised code leaves
+  /// in short enum payloads.
   func words(_ value: State) -> [UInt64] {
     var words = layout.words(of: value)
     words.withUnsafeMutableBytes { layout.canonicalize($0.baseAddress!) }
@@ -249,7 +250,8 @@ struct CanonicalForms<State: BitwiseCopyable> {
 
   func masked(_ words: [UInt64]) -> [UInt64] { zip(words, symmetry.mask).map { $0 & $1 } }
 
-  /// The significant bits of the canonical form, made from a value with garbage after its last byte.
+  /// Returns the significant bits of the canonical form. Garbage is first added after the value, to
+  /// test that it is ignored.
   func canonical(_ value: State) -> [UInt64] {
     var words = words(value)
     if layout.size % 8 != 0 { words[words.count - 1] |= 0xA5C3_9669_3C5A_F00F << UInt64(layout.size % 8 * 8) }

@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// Invariants, step properties, goals, deadlock and the state constraint.
+/// Tests invariants, step properties, goals, deadlock and the state constraint.
 @Suite(.timed) struct PropertyTests {
   private func property(_ name: String, of result: CheckResult) throws -> CheckResult.Property {
     try #require(result.properties.first { $0.name == name })
@@ -64,7 +64,7 @@ import Testing
       Always("not 23") { s in s != 23 }
     }
     let trace = try #require(try check(system).counterexample)
-    // Backwards: 23 22 11 10 5 4 2 1.
+    // The shortest path is 1, 2, 4, 5, 10, 11, 22, 23.
     #expect(trace.steps.count == 8)
     #expect(trace.steps.map(\.state).last == .integer(23))
     #expect(trace.steps[0].title == "Initial state")
@@ -140,11 +140,11 @@ import Testing
       }
     }
     #expect(try check(system { before, after in after == before || after == (before + 1) % 10 }).holds)
-    // The step back to a known state.
+    // Step properties are also checked on a step that returns to a visited state.
     let wrap = try #require(try check(system { before, after in after >= before }).counterexample)
     #expect(wrap.steps.count == 11)
     #expect(wrap.steps.suffix(2).map(\.state) == [.integer(9), .integer(0)])
-    // The step that changes nothing.
+    // Step properties are also checked on a step that changes nothing.
     let stay = try #require(try check(system { before, after in after != before }).counterexample)
     #expect(stay.steps.count == 8)
     #expect(stay.steps.last?.action == "Stay")

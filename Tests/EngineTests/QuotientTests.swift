@@ -7,7 +7,7 @@ import Testing
 
 /// Compares liveness checks with and without symmetry, under per-process fairness.
 @Suite(.timed) struct QuotientTests {
-  /// Three nodes that go through phases and pass a token, by random rules.
+  /// Three nodes that follow random rules to change phase and pass a token.
   struct Passing: Specification {
     enum Kind {}
     typealias Node = ID<Kind, 3>
@@ -21,7 +21,7 @@ import Testing
       var mail = Network<2, Packet<Node, Bool>>(.unordered)
     }
 
-    /// What node i may do, together with node j.
+    /// The guard and effect of a step that node `i` takes with another node `j`.
     struct Rule {
       var phases: (own: Phase, other: Phase?, next: Phase)
       var holds: Bool?

@@ -58,7 +58,7 @@ extension Layout {
     return layout
   }
 
-  /// Writes a random value, into zeroed bytes, and marks the bytes that belong to it.
+  /// Writes a random value into zeroed bytes, and marks those bytes in `occupied`.
   func randomize(
     _ bytes: inout [UInt8], _ occupied: inout [Bool], at offset: Int, using generator: inout SplitMix64
   ) {
@@ -94,17 +94,17 @@ extension Layout {
   }
 }
 
-/// Numbered states as words of a random layout.
+/// Encodes numbered states as machine words, using a random layout.
 struct RandomEncoding {
   let layout: Layout
-  /// The words of each state; bytes between its parts are zero.
+  /// The words of each state, with all padding set to zero.
   let words: [[UInt64]]
-  /// The bits that belong to a part of the state.
+  /// The bits that hold data rather than padding.
   let mask: [UInt64]
   /// Maps the hash of each state to its number.
   private let numbers: [UInt64: Int]
 
-  /// - Parameter count: How many states are wanted; there are fewer when the layout does not have so many values.
+  /// - Parameter count: The number of states to generate. There are fewer if the layout has too few distinct values.
   init(count: Int, fieldCount: Int, using generator: inout SplitMix64) {
     layout = Layout.record(fieldCount: fieldCount, using: &generator)
     var occupied = [Bool](repeating: false, count: layout.words * 8)

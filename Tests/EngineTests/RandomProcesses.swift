@@ -3,7 +3,7 @@ import TestSupport
 
 /// Small random systems of processes that share a few variables: unlike random tables, they have independent steps.
 struct RandomProcesses {
-  /// A step is enabled where each of its conditions allows the value of a variable, and then sets some variables.
+  /// A step that is enabled when every tested variable has an allowed value, and that assigns to some variables.
   struct Rule {
     var conditions: [(variable: Int, values: [Bool])]
     var effects: [(variable: Int, source: Source)]
@@ -21,9 +21,9 @@ struct RandomProcesses {
     case taken([UInt8])
   }
 
-  /// Each variable has four values.
+  /// The number of variables. Each has four possible values.
   var variables: Int
-  /// Indexed by action and ordinal.
+  /// The rules, indexed by action and instance ordinal.
   var actions: [[Rule]]
   var initial: [[UInt8]]
   var properties: [PropertyTable] = []
@@ -162,7 +162,7 @@ extension RandomProcesses {
 
   /// Computes the dependencies between steps by trying every state.
   ///
-  /// - Parameter division: How the instances of each action make steps.
+  /// - Parameter division: How the instances of each action are grouped into steps.
   func relation(_ division: (Int) -> StepRelation.Division) -> StepRelation {
     var members: [[Int]] = []
     var tables: [StepRelation.Action] = []

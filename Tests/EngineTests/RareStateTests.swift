@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// Random walks that restart from states with rare values.
+/// Tests random walks that restart from states with rare values.
 @Suite(.timed) struct RareStateTests {
   private struct Safe: BitwiseCopyable {
     var isJammed: Bool = false

@@ -9,7 +9,7 @@ import TestSupport
   /// The successor limit for six actions with four processes each.
   private static let mostSuccessors = 24
 
-  /// Blocks that hold the successors of one state, or hardly more.
+  /// Search configurations whose blocks are barely large enough for the successors of one state.
   private static let smallBlocks: [(label: String, options: SearchOptions)] =
     [(1, 24), (3, 25), (64, 24), (64, 40)].map { sources, successors in
       var options = SearchOptions(threads: 1 + sources % 2, storage: successors == 24 ? .compact : .full)

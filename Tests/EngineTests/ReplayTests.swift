@@ -5,7 +5,7 @@ import TestSupport
 
 /// A token replays the execution it was printed for, and nothing else.
 @Suite(.timed) struct ReplayTests {
-  /// Two parameters, two initial states, and a violation some steps away.
+  /// A system with two initial states, a two-parameter action, and a violation several steps deep.
   private func system(goal: Int = 47, name: String = "Add") throws -> TransitionSystem {
     try Sketch(100, 0) {
       Action(name, for: Bounded<1, 3>.self, Bool.self) { s, _, _ in

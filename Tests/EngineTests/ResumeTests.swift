@@ -57,8 +57,8 @@ import TestSupport
     #expect(rounds > Scale.share(of: 40), "searches are hardly ever gone on with")
   }
 
-  /// One search combines deep levels, tree reshaping, and spilled frontier entries and states. The small form spills
-  /// only frontier entries.
+  /// One search combines deep levels, tree reshaping, and spilled frontier entries and states. A plain `swift test`
+  /// spills only frontier entries.
   @Test(arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let stateCount = Scale.size(small: 800, ci: 6000)
@@ -73,7 +73,7 @@ import TestSupport
 
   /// The trees are reshaped in the deep level in which the search was aborted.
   @Test func newCutsInDeepLevels() throws {
-    // A chain of 130 states, then a level of 30, and one of 600.
+    // The graph is a chain of 130 states, followed by levels of 30 and 600 states.
     let steps: [[Int?]] = (0..<760).map { state in
       let targets =
         switch state {
@@ -136,7 +136,7 @@ import TestSupport
     }
   }
 
-  /// States that do not fit in memory.
+  /// Resumes searches whose states do not fit in memory.
   @Test func onDisk() throws {
     var rounds = 0
     for seed in Scale.first(2, of: 0..<8) {
@@ -175,7 +175,8 @@ import TestSupport
     expectSame(try Checker(system, options: second).resume(from: "\(folder)/saved"), whole, "seed \(seed)")
   }
 
-  /// A checkpoint that lacks initial states could not be resumed, and would keep a new search out of its folder.
+  /// No checkpoint is written until all initial states are stored. An earlier checkpoint could not be resumed, and
+  /// would prevent a new search from using the folder.
   @Test func stoppedAmongInitialStates() throws {
     let folder = workspace.folder.path
     // The initial states take at least two seconds, so the timeout expires while they are being checked.

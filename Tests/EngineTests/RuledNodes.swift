@@ -16,7 +16,7 @@ struct RuledNodes: Specification {
     var asks = Network<3, Packet<Node, Bool>>(.unordered)
   }
 
-  /// What a node may do, and when.
+  /// The guard and effect of a node's step.
   struct Rule {
     var phase: Phase
     var isMember: Bool?
@@ -127,7 +127,7 @@ struct RuledNodes: Specification {
 
   func mayStop(_ s: State) -> Bool { rules.stops || temporal != nil }
 
-  /// How many orbits there are up to a level, by trying all permutations of every state.
+  /// Counts the orbits in the first `levels` levels by trying every permutation of every state.
   func orbits(levels: Int) -> Int {
     var seen: Set<[UInt8]> = []
     var level = [State()]

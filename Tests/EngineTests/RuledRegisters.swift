@@ -15,7 +15,7 @@ struct RuledRegisters: Specification {
     var flag = false
   }
 
-  /// What a register gets: the value of another one, or the value that two others do not have.
+  /// The source of a register's new value: another register, or the one value that two given registers do not hold.
   enum Source: CaseIterable {
     case a, b, c, thirdOfAB, thirdOfBC
 

@@ -147,7 +147,7 @@ import Testing
     #expect(bytes <= 64 << 20 && 32 * 63 * thresholds.batchStates(width: width) * (8 * width + 36) < bytes)
   }
 
-  /// A value of size zero has a byte in a map, and that byte is poisoned here.
+  /// A zero-sized value still occupies one byte in a map. Garbage in that byte must not affect comparisons.
   @Test func aByteWithoutMeaningIsNotCompared() {
     enum Unit: Enumeration { case only }
     func poisoned<T: BitwiseCopyable>(_ type: T.Type, _ byte: UInt8) -> T {

@@ -7,7 +7,7 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// Each clock runs up to its limit, or takes the time of its neighbour.
+/// Three clocks, each of which can tick up to a limit or copy its neighbour's time.
 private struct Clocks: Specification {
   typealias Node = ID<Nodes, 3>
   var limit = 0

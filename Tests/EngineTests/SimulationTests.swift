@@ -57,7 +57,7 @@ import TestSupport
       #expect(replay.violated.contains(property.name), "seed \(seed)")
     }
     #expect(found > Scale.size(0, nightly: 100))
-    // Priorities decide most of a walk at its start, and do not reach everything.
+    // The priority strategy fixes most of a walk in advance, so it may miss a few violations.
     #expect(missed <= (strategy == .priorities(changePoints: 3) ? 4 : 0), "\(strategy)")
   }
 
@@ -256,7 +256,8 @@ import TestSupport
       Always("not there") { s in s.x != 5 || s.y != 4 }
     }
     var options = SimulationOptions(strategy: strategy, seed: 1, depth: 500, walks: 10_000)
-    // The usual limit can pass while other tests have the processor. Without it, the result depends only on the seed.
+    // The default time limit could expire while other tests use the CPU. With a long limit, the result
+    // depends only on the seed.
     options.shorteningTimeLimit = .seconds(3600)
 
     let result = try simulate(system, options)

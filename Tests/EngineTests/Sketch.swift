@@ -26,7 +26,7 @@ struct Sketch<State: BitwiseCopyable>: Specification {
   func mayStop(_ state: borrowing State) -> Bool { stops(copy state) }
 }
 
-/// Counts up to a limit.
+/// A specification that counts from 0 to `last`.
 func chain(
   to last: Int, mayStop: Bool = true, @PropertiesBuilder<Int> properties: () -> Properties<Int> = { [] }
 ) -> Sketch<Int> {

@@ -20,7 +20,7 @@ import Testing
     return (table, encoding, TransitionSystem(table, encoding))
   }
 
-  /// What can be reached from a state, itself included; a state outside the constraint leads nowhere.
+  /// Returns the states reachable from `state`, including itself. States outside the constraint are not expanded.
   private func reachable(from state: Int, _ table: TableSystem) -> Set<Int> {
     var found: Set = [state]
     var queue = [state]
@@ -107,7 +107,7 @@ import Testing
       "\(bounded), \(unbounded), \(unreachable)")
   }
 
-  /// Compares valences and postponable steps with a separate search from each state.
+  /// Compares valences (the sets of reachable outcomes) and postponable steps with a separate search from each state.
   @Test func outcomes() throws {
     var open = 0
     for seed in Scale.first(50, of: 0..<300) {

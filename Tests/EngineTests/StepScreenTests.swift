@@ -4,7 +4,8 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// A walk on a grid, in which one step takes no new ticket. Only the numbers before the renumbering show that.
+/// A walk on a grid in which every step but one takes a new ticket. That step can be detected only
+/// before the counters are renumbered.
 private struct Tickets: Specification {
   var lapse = 0
   struct State: Variables {

@@ -5,7 +5,8 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// What a search learns about `mayStop`: whether the deadlock check could have failed, and whether a deadlock may be hidden.
+/// Tests what a search learns about `mayStop`: whether the deadlock check could have failed, and
+/// whether a deadlock may be hidden.
 @Suite(.timed) struct StoppingTests {
   private struct Token: Variables {
     enum Kind {}
@@ -39,7 +40,7 @@ import Testing
     }.lowered()
   }
 
-  /// The results of a breadth-first search, a depth-first one, one on three ranks, and one that is resumed at depth 200.
+  /// Runs four searches: breadth-first, depth-first, distributed over three ranks, and resumed from depth 200.
   private func results(_ system: TransitionSystem) throws -> [CheckResult] {
     let workspace = try Workspace()
     defer { withExtendedLifetime(workspace) {} }

@@ -7,11 +7,12 @@ import Testing
 @testable import DistCheckSearch
 import TestSupport
 
-/// Boundary cases of the storage that normally need millions of states. With thresholds of 1, 2 and 3, a few thousand
-/// states are enough to grow tables, reshape trees, switch to uncompressed states, and spill frontier entries to disk.
+/// Tests boundary cases of state storage that normally need millions of states. With thresholds of 1, 2
+/// and 3, a few thousand states are enough to grow tables, reshape trees, switch to uncompressed
+/// states, and spill frontier entries to disk.
 @Suite(.timed) struct StorageBorderTests {
-  /// Three in four systems reach all their states without a violation. Some have a few wide levels, and others have
-  /// more levels than a depth label can distinguish.
+  /// Builds a random system. Three in four systems reach all their states without a violation. Some have a few wide
+  /// levels, and others have more levels than a depth label can distinguish.
   private func system(_ seed: Int, mostStates: Int = Scale.size(2500, nightly: 6000)) -> (
     TransitionSystem, TableSystem, RandomEncoding, [Int]
   ) {
@@ -27,7 +28,7 @@ import TestSupport
       table.mayStop = table.mayStop.map { _ in true }
       table.isOutside = table.isOutside.map { _ in false }
       for state in 0..<table.stateCount { table.actions[1][state][0] = (state + 1) % table.stateCount }
-      // A violation far from the initial states, whose trace goes through much of what is on disk.
+      // Put a violation far from the initial states, so that its trace passes through many spilled states.
       if seed % 4 == 1 { table.broken = [[(table.initial[0] + table.stateCount / 2) % table.stateCount]] }
     }
     return (TransitionSystem(table, encoding), table, encoding, instanceCounts)
@@ -88,7 +89,8 @@ import TestSupport
     #expect(expectSameOnDisk(system, inMemory, "seed \(seed)") > 0)
   }
 
-  /// Searches with frontier entries, states or both on disk, on one to three threads. The small form uses only one.
+  /// Searches with frontier entries, states or both on disk, on one to three threads. A plain
+  /// `swift test` uses only one thread.
   ///
   /// - Returns: The number of bytes written to disk.
   private func expectSameOnDisk(_ system: TransitionSystem, _ inMemory: CheckResult, _ label: String) -> Int {
@@ -169,13 +171,14 @@ import TestSupport
 
   /// Whether states compress badly or well, `auto` uses about as much memory as the better kind of storage.
   ///
-  /// The memory shows that only at the nightly scale. Below it, the three kinds of storage must find the same states.
+  /// Memory use is compared only at the nightly scale. At smaller scales, the three kinds of storage
+  /// must find the same states.
   @Test(arguments: [true, false], [1, 2]) func automaticStorage(isHashed: Bool, threads: Int) throws {
     let last = Scale.size(1_000, nightly: 400_000)
     let system = try unfolding(to: UInt64(last), isHashed: isHashed).lowered()
     let results = [SearchOptions.Storage.full, .compact, .automatic].map { storage in
       var options = SearchOptions(threads: threads, storage: storage)
-      // However slow the machine is, there is time to choose a tree.
+      // Allow enough time to choose a tree shape, even on a slow machine.
       options.thresholds.reshapeShare = 1000
       options.thresholds.reshapeGrace = .seconds(1000)
       return Checker(system, options: options).check()
@@ -216,7 +219,8 @@ import TestSupport
     }
   }
 
-  /// A long conversion can be cancelled at its first cancellation check, at its second, and so on.
+  /// Cancelling a conversion of the store must lose no states. `patience` is the number of cancellation
+  /// checks that pass first.
   @Test(arguments: Scale.first(4, of: 0..<40)) func conversionsThatAreGivenUp(patience: Int) throws {
     let width = 3
     var thresholds = StorageThresholds.tiny(2)

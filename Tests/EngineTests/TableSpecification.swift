@@ -9,14 +9,14 @@ protocol Numbered: BitwiseCopyable {
   var number: Int { get }
 }
 
-/// Tables as a specification: one action for each number of parameters.
+/// Wraps a `TableSystem` in a specification. Its five actions have zero to four parameters.
 struct TableSpecification<State: Numbered>: Specification {
   static var radices: [[Int]] { [[], [5], [2, 3], [2, 2, 3], [2, 2, 2, 2]] }
 
   var table: TableSystem
 
   init(table: TableSystem) {
-    // The engine tries out states that have no number, which traps.
+    // The engine also probes states that are not in the tables, and looking them up traps.
     QuietTraps.enable()
     self.table = table
   }
@@ -169,7 +169,7 @@ struct Narrow: Numbered {
   var number: Int { level.value - 3 + 5 * flag.ordinal + 10 * node.index }
 }
 
-/// The stamp fills its word but does not begin at bit 0 of the packed state.
+/// A state whose 64-bit `stamp` crosses a word boundary when the state is packed.
 struct TwoWords: Numbered {
   var node: ID<Node, 5>
   var stamp: UInt64
@@ -210,7 +210,7 @@ struct ManyWords: Numbered {
   }
 }
 
-/// Optionals, payloads and a log.
+/// A state with optionals, enum payloads and a log.
 struct Rich: Numbered {
   enum Color: Enumeration { case red, green, blue }
   enum Message: Equatable { case idle, vote(ID<Node, 3>, granted: Bool), hint(Color?) }

@@ -1,7 +1,7 @@
 import DistCheckEngine
 import TestSupport
 
-/// A transition system as tables over numbered states.
+/// A transition system defined by explicit tables, with states identified by number.
 struct TableSystem {
   var stateCount: Int
   var initial: [Int]
@@ -79,14 +79,15 @@ struct ReferenceResult: Equatable {
   var generated = 0
   var depth = 0
   var outside = 0
-  /// For each action: states in which it is enabled, instances taken, and those that lead to a state one level deeper.
+  /// For each action, counts the states that enable it, the instances taken, and the instances that
+  /// lead one level deeper.
   var coverage: [ActionCoverage]
-  /// Length of the shortest counterexample to each invariant, step property, and to the absence of deadlocks.
+  /// The length of the shortest counterexample for each invariant, for each step property, and for deadlock.
   var invariants: [Int?]
   var steps: [Int?]
   var deadlock: Int?
   var isReached: [Bool]
-  /// States of the last level that were not looked at because of the bound.
+  /// The number of states in the last level that the depth limit left unexplored.
   var cutOff = 0
 
   var isViolated: Bool { (invariants + steps + [deadlock]).contains { $0 != nil } }

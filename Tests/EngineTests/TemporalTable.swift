@@ -5,7 +5,7 @@ import TestSupport
 /// A temporal property of a table system.
 struct TemporalTable {
   var formula: LTL
-  /// For each atom: the states, or the steps `before * stateCount + after`, of which it is true.
+  /// For each atom, the states or steps in which it holds. A step is encoded as `before * stateCount + after`.
   var atoms: [Set<Int>]
   var isOfSteps: [Bool]
 }

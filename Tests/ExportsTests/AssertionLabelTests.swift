@@ -3,7 +3,8 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// A program counter at an assertion must not read like a true statement about the state.
+/// When a process is at an assertion, the report labels it as one. Otherwise, a name such as "is locked" would look
+/// like a fact about the state.
 @Suite(.timed) struct AssertionLabelTests {
   private var trace: Report.Trace {
     var trace = Fixture.trace

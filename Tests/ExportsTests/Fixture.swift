@@ -44,7 +44,7 @@ enum Fixture {
     "\u{1B}[31mred\u{1B}[0m", "| `a` *b* | ```", "]]> --> %0A::error::", String(repeating: "long ", count: 2_000),
   ]
 
-  /// A model that violates a property, where it is expected to hold.
+  /// The report of a model that is expected to hold but violates a property.
   static func report(named name: String, in file: String = "votes.swift", trace: Report.Trace = trace) -> Report {
     let text = JSON.string(name).description
     let json = JSON(

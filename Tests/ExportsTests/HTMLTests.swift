@@ -82,7 +82,7 @@ import Testing
     return outcome.output
   }
 
-  /// One process sends to all others at once, so the arrows lie close together.
+  /// One process sends to all others at once, so the arrows are close together.
   @Test(.needs(.browser), arguments: Scale.first(1, of: [9, 6]))
   func labelsDoNotOverlapAndAllColumnsFit(count: Int) async throws {
     var trace = Fixture.trace
@@ -107,7 +107,8 @@ import Testing
     #expect(title == "\(count - 1) labels, 0 covered, 0 clipped")
   }
 
-  /// Two arrows cross in their middles, and a field has a long path. The list of two models takes room, too.
+  /// Tests a crowded page: two arrows cross at their midpoints, a field has a long path, and the model
+  /// list takes up space.
   @Test(.needs(.browser)) func labelsStayOnTheirArrowsAndValuesInView() async throws {
     let path = "coordinator.transactionsInFlight.lastAcknowledgedSequence.isDurablyWritten"
     var trace = Report.Trace(JSON(parsing: Fixture.votes.replacing("\"leader\"", with: "\"\(path)\""))!)
@@ -135,7 +136,7 @@ import Testing
     #expect(title == "labels on 1,1 arrows, 0 clipped")
   }
 
-  /// The arrows lie on top of each other, and none of them belongs to the selected step.
+  /// Every arrow gets a label, even if the arrows overlap and none belongs to the selected step.
   @Test(.needs(.browser)) func everyArrowHasALabel() async throws {
     var trace = Fixture.trace
     let messages = (1...70).map {

@@ -75,7 +75,7 @@ import Testing
 
   // MARK: GitLab and GitHub
 
-  /// The fields that GitLab's documentation requires.
+  /// Each issue has the fields that GitLab's documentation requires.
   @Test func codeQuality() throws {
     let issues = try #require(try object(run.codeQuality) as? [[String: Any]])
     #expect(issues.count == Fixture.names.count + 1)

@@ -2,7 +2,7 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// How a whole state is laid out on a terminal.
+/// Tests how a whole state is laid out on a terminal.
 @Suite(.timed) struct StateTextTests {
   /// - Parameter lines: Each value's path and text, followed by its elements if the text is long.
   private func text(_ lines: [[String]], columns: Int) throws -> [String] {
@@ -55,7 +55,7 @@ import Testing
     #expect(try text(deep, columns: 30).dropFirst().first == "  1, a          no  yes")
   }
 
-  /// Where there is no room for a table, each value has a line.
+  /// If a table would be too wide, each value is printed on its own line.
   @Test func tooWide() throws {
     let long = String(repeating: "x", count: 30)
     let lines = matrix("votes", [[long, "{}"], ["{}", "{}"]])

@@ -2,7 +2,7 @@ import DistCheckGraphs
 import TestSupport
 import Testing
 
-/// Components and topological orders, compared with the transitive closure.
+/// Checks strongly connected components and topological orders against the transitive closure.
 @Suite(.timed) struct OrderTests {
   @Test func nodesShareAComponentIfEachReachesTheOther() {
     for seed in RandomGraph.seeds {

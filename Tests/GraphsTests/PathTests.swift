@@ -2,7 +2,7 @@ import DistCheckGraphs
 import TestSupport
 import Testing
 
-/// Reachability, shortest paths and cycles, compared with all-pairs distances and a list of all paths.
+/// Checks reachability, shortest paths and cycles against all-pairs distances and a list of all paths.
 @Suite(.timed) struct PathTests {
   @Test func reachabilityAgreesWithTheTransitiveClosure() {
     for seed in RandomGraph.seeds {

@@ -1,12 +1,13 @@
 import DistCheckGraphs
 import TestSupport
 
-/// A small seeded graph with parallel edges and self-loops, and naive answers that share no code with the module.
+/// A small random graph with parallel edges and self-loops. Its naive algorithms share no code with the
+/// module under test.
 struct RandomGraph {
   static let seeds = 0..<300
 
   let count: Int
-  /// Sorted by source, so an index in this list is the same edge as in ``rows``.
+  /// The edges, sorted by source so that their indices match those in ``rows``.
   let edges: [(source: Int, target: Int)]
   let rows: CompressedRows<Int32, Int32>
   var random: SplitMix64

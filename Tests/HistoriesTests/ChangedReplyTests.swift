@@ -2,14 +2,17 @@ import DistCheckHistories
 import TestSupport
 import Testing
 
-/// One reply of a good history is changed at a time. Each change that makes the history impossible is noticed.
+/// Changes one reply at a time in a valid history. The checker must detect every change that makes the
+/// history impossible.
 @Suite(.timed) struct ChangedReplyTests {
   /// A request in `Script` notation, and its effect on a plain list of numbers.
   private typealias Call = (request: String, apply: (inout [Int]) -> String)
 
+  /// Returns the calls that a client can make on an object of this type.
+  ///
   /// - Parameters:
-  ///   - a: 1 or 2.
-  ///   - new: A value that no other call has.
+  ///   - a: A value that other calls may also use, either 1 or 2.
+  ///   - new: A value that no other call uses.
   private static func calls(of type: RecordedHistory.ObjectType, _ a: Int, _ new: Int) -> [Call] {
     func text(_ value: Int?) -> String { value.map { "\($0)" } ?? "nil" }
     func call(_ request: String, _ change: @escaping ([Int]) -> [Int] = { $0 }, reply: @escaping ([Int]) -> Any) -> Call
@@ -67,10 +70,11 @@ import Testing
     }
   }
 
-  /// The operations of a round overlap. One without a reply has an unknown outcome.
+  /// An operation in a history. Operations in the same round overlap, and a nil reply means that the
+  /// outcome is unknown.
   private typealias Operation = (call: Call, round: Int, reply: String?)
 
-  /// Tries every order.
+  /// Whether some order of the remaining operations explains their replies. Tries every order.
   private func isPossible(_ left: [Operation], in state: [Int] = [], inTime: Bool) -> Bool {
     guard let round = left.first(where: { $0.reply != nil })?.round else { return true }
     return left.indices.contains { index in
@@ -136,7 +140,8 @@ import Testing
     if !Scale.isSmall { #expect(noticed >= 10) }
   }
 
-  /// In a text, `<a|b|c>` stands for the right reply `a`, and the impossible replies `b` and `c`.
+  /// Expects every impossible reply to be detected. In `text`, `<a|b|c>` lists the correct reply `a`, followed by the
+  /// impossible replies `b` and `c`.
   private func expectNoticed(_ text: String, _ answer: (String) throws -> String) throws {
     let choice = /<([^<>]*)>/
     func good(_ part: Substring) -> String { String(part.replacing(choice) { $0.1.prefix { $0 != "|" } }) }

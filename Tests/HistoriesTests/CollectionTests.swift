@@ -2,13 +2,13 @@ import DistCheckHistories
 import TestSupport
 import Testing
 
-/// The checks of sets, queues and stacks with unique values, compared with a search that tries every order.
+/// Compares the checks for sets, queues and stacks of unique values with a search that tries every order.
 @Suite(.timed) struct CollectionTests {
   private struct Operation {
     var process: Int
     var f: String
     var argument = 0
-    /// The elements of a read or a drain; the one that was dequeued, or found by `contains`.
+    /// The elements that a read or a drain returned, or the single element that was dequeued or found by `contains`.
     var result: [Int] = []
     var begin = 0
     var end = Int.max
@@ -51,7 +51,7 @@ import Testing
     #expect(counts.values.allSatisfy { $0 > least }, "\(counts)")
   }
 
-  /// A store that is right most of the time. Each value is removed at most once.
+  /// Generates the history of a store that occasionally gives a wrong reply. Each value is removed at most once.
   private static func random(_ functions: [String], _ mostValues: Int, _ timeouts: Int, _ generator: inout SplitMix64)
     -> (
       [Operation], String
@@ -141,7 +141,7 @@ import Testing
           return false
         }
         rest.remove(at: index)
-        // A drain takes one element at a time, and is over when it finds none.
+        // A drain removes one element at a time, and finishes when the collection is empty.
         if operation.f == "drain" {
           if let first = state.first {
             guard !operation.isKnown || operation.result.first == first else { return false }

@@ -114,7 +114,8 @@ import Testing
       let lineEnd = (length..<bytes.count).first {
         bytes[$0] == 10 && (!isIndented || bytes[$0 - 1] == UInt8(ascii: "}"))
       }!
-      // Without brackets, a line with a shortened value and a line break looks complete. So does a longer first word.
+      // Skip damage that is undetectable in formats without brackets: a shortened value followed by a line break, or a
+      // fragment that merges into the next line's first word.
       let hasBrackets = bytes[..<lineEnd].suffix(2).contains(where: "})".utf8.contains)
       var continuations: [Int] = []
       if hasBrackets || lineEnd - length > 2 { continuations.append(lineEnd) }
@@ -154,7 +155,7 @@ import Testing
 }
 
 extension RecordedHistory {
-  /// Reads bytes as the contents of a file, in which a last line without a line ending may be cut.
+  /// Parses bytes as a file. If the last line has no line ending, it is treated as possibly truncated.
   init(file bytes: [UInt8]) throws {
     var reader = HistoryReader(file: "text", options: ReadingOptions())
     for (index, line) in bytes.split(separator: 10).enumerated() {

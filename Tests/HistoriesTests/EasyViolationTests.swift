@@ -3,7 +3,7 @@ import Testing
 
 @testable import DistCheckHistories
 
-/// The cheap checks that run before an exponential search.
+/// Tests the cheap checks that run before an exponential search.
 @Suite(.timed) struct EasyViolationTests {
   /// The histories are so short that the verdicts come from the search alone.
   @Test(arguments: [
@@ -77,7 +77,7 @@ import Testing
     #expect(wrong.verdict(objects) { false }?.isOpen == true)
   }
 
-  /// Forty other clients make the search of the whole history hopeless.
+  /// With forty other clients, searching the whole history would take far too long.
   @Test(arguments: [
     ("0 write [:x 5]; 0 read [:x nil]", "pram"), ("0 write [:x 5]; 0 read [:x nil]", "sequential"),
     ("0 write [:x 5]; 0 cas [:x [5 6]]; 0 read [:x nil] -> [:x 5]", "sequential"),

@@ -3,7 +3,8 @@ import Testing
 
 @testable import DistCheckHistories
 
-/// An error is an answer, an unknown outcome, or a reason to give no verdict.
+/// Tests how a recorded error is interpreted: as a definite reply, as an unknown outcome, or as a
+/// reason to give no verdict.
 @Suite(.timed) struct ErrorTests {
   @Test(arguments: [("ErrNoKey", true), ("ErrVersion", true), ("timeout", false)])
   func anOwnTypeGetsAnError(error: String, isAnswer: Bool) throws {
@@ -65,12 +66,12 @@ import Testing
     // A recorded outcome takes precedence over the error text.
     ("0 write 1; 0 cas [1 2] :error :precondition-failed ?; 1 read nil -> 2", "holds"),
     ("0 write 1; 0 read nil -> 1; 0 read nil :error :not-found ?", "holds"),
-    // An unknown error matters only if it could be a wrong answer.
+    // An unrecognised error matters only if it could be an incorrect reply.
     ("0 read nil :error :E42 !; 0 write 1; 0 read nil -> 1", "holds"),
     ("0 write 1; 0 write 2 :error :E42 !; 0 cas [3 4] :error :E42 !; 0 read nil -> 1", "holds"),
     ("0 write 1; 0 cas [1 2] :error :E42 !; 0 read nil -> 1", "inconclusive"),
     ("0 write 1; 0 read nil :error :E42 !; 0 read nil -> 2", "violated"),
-    // Answers have several encodings.
+    // The same reply can be encoded in several ways.
     ("0 read nil; 0 add 2; 0 read nil -> 2", "holds"), ("0 add 2; 0 read nil -> 2; 0 read nil", "violated"),
     (#"0 add 2; 0 read nil -> "2""#, "holds"), (#"0 add 2; 0 read nil -> "3""#, "violated"),
     ("0 contains 5 -> 0; 0 add 5; 0 contains 5 -> [5 1]", "holds"), (#"0 add 5; 0 contains 5 -> "False""#, "violated"),

@@ -3,7 +3,7 @@ import DistCheckLogs
 import TestSupport
 import Testing
 
-/// A verdict says no more than the history shows.
+/// A verdict must not claim more than the history shows.
 @Suite(.timed) struct EvidenceTests {
   @Test(arguments: [
     "", "0 write 1 ?; 1 read nil ?", "0 write 1; 1 read nil !", "0 txn [[:append 1 1]] ?", "0 txn [[:w 1 1]]",
@@ -64,7 +64,7 @@ import Testing
     ("0 broadcast 1; 0 read nil -> [1 1]", "set-full", "holds"),
     ("0 add 3; 0 read nil -> 3; 0 final-read nil ?", "eventual", "inconclusive"),
     ("0 add 3; 0 read nil -> 3", "eventual", "refused"),
-    // A write that timed out may come after the later ones of its client, but not before the earlier ones.
+    // A write that timed out may take effect after its client's later writes, but not before the earlier ones.
     ("0 write 1 ?; 0 write 2; 1 read nil -> 2; 1 read nil -> 1", "sequential", "holds"),
     ("0 write 2; 0 write 1 ?; 0 write 3; 1 read nil -> 1; 1 read nil -> 2", "sequential", "violated"),
     ("0 read nil -> 2; 0 write 1 ?; 0 write 2 ?; 0 write 3", "sequential", "inconclusive"),

@@ -3,7 +3,8 @@ import Testing
 
 @testable import DistCheckHistories
 
-/// No model holds while a part of the file is unchecked, and the report names the options that accept all such parts.
+/// No consistency model is reported to hold if part of the file was not checked. The report names the options that
+/// allow those gaps.
 @Suite(.timed) struct GapTests {
   private func remedies(_ history: RecordedHistory) -> [String] {
     history.report().gaps.flatMap(\.options).map { "\($0.name) \($0.value)" }
@@ -147,7 +148,7 @@ import Testing
     #expect(try Script.history(script).answer("linearizable") == "violated")
   }
 
-  /// The lines of the reader come first, and then the lines of the writer.
+  /// The file lists the read before the write, even when the timestamps give a different order.
   @Test(
     arguments: ["time", "timestamp"],
     [(1, "", "holds"), (4, "", "holds"), (7, "", "inconclusive"), (7, "1", "inconclusive"), (7, "2", "violated")])

@@ -1,10 +1,10 @@
-// The libFuzzer entry point: see Tests/Scripts/Fuzzing/fuzz-histories, which compiles it together with the readers, and
-// gives it the name that it has to have. A test replays the inputs that the fuzzer found.
+// The libFuzzer entry point. Tests/Scripts/Fuzzing/fuzz-histories compiles it with the history readers, and renames it
+// as libFuzzer requires. A test replays the inputs that the fuzzer found.
 #if canImport(DistCheckHistories)
   import DistCheckHistories
 #endif
 
-/// Reads bytes as a history, and looks at everything in it.
+/// Parses bytes as a history, and accesses all of its contents.
 @_cdecl("fuzzHistory")
 public func fuzzHistory(_ bytes: UnsafePointer<UInt8>, _ count: Int) -> CInt {
   let text = String(decoding: UnsafeBufferPointer(start: bytes, count: count), as: UTF8.self)

@@ -136,7 +136,7 @@ import Testing
     #expect(throws: LogError(reason, file: "text", line: line)) { try RecordedHistory(parsing: text) }
   }
 
-  /// Mistakes in events, each in the last line.
+  /// In each case, the last line contains an invalid event.
   @Test(arguments: [
     (
       ["invoke write 1", "invoke read null"],

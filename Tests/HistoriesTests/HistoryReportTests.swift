@@ -7,7 +7,7 @@ import Testing
   import FoundationXML
 #endif
 
-/// The lattice, the order of checks, and what is printed.
+/// Tests the lattice of consistency models, the order in which they are checked, and the printed report.
 @Suite(.timed) struct HistoryReportTests {
   /// The lattice has the same implications as the oracle's lattice.
   @Test(.needs(.python)) func lattice() async throws {
@@ -46,7 +46,7 @@ import Testing
     #expect(most < lattice.entries.count)
   }
 
-  /// One hard model leaves time for the others.
+  /// A consistency model that is slow to check must not use up the time for the other models.
   @Test func timeLimit() {
     let check = HistoryCheck(.objects) { model, isStopped in
       guard model.name == "linearizable" else { return .holds }
@@ -146,7 +146,7 @@ import Testing
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
     let file = folder.appending(path: "history.html")
-    // The page reads back what was laid out: an empty picture has no boxes.
+    // The script measures the rendered bars, so an empty picture fails the test.
     let page = """
       <!DOCTYPE html><meta charset="utf-8">\(try report("stale-read.edn").svg)<script>
       const bars = [...document.querySelectorAll("rect.c")]

@@ -5,7 +5,8 @@ import Testing
 
 /// Tests each anomaly of a Kafka-like log, and similar histories that are valid.
 @Suite(.timed) struct KafkaTests {
-  /// `1 +a0 ?b2c5 !`: process 1 sends a at offset 0, polls b and c at 2 and 5, and fails. Other steps are as in `Script`.
+  /// Checks a history written in a compact notation. In `1 +a0 ?b2c5 !`, process 1 sends a at offset 0, polls b and c
+  /// at offsets 2 and 5, and fails. Other steps use `Script` notation.
   private func report(_ text: String) throws -> HistoryReport {
     let steps = text.split(separator: "; ").map { step -> String in
       let parts = step.matches(of: /([+?])([a-z-][a-z\d]*)/)
@@ -32,10 +33,10 @@ import Testing
     ("0 +a0; 1 ?a0; 1 assign [:y] !; 1 ?a0", "out-of-order"),
     ("0 +a0; 1 subscribe [:x]; 1 ?a0; 1 ?a0", "holds"), ("0 +a0; 1 subscribe [:x]; 1 ?a0 ?a0", "out-of-order"),
     ("0 +a0; 1 ?a0 ?a0 :rebalance-log [{:keys [:x]}]", "holds"), ("0 +a0 +b1; 2 ?a0; \(seek); 1 ?b1", "skipped"),
-    // Aborts.
+    // Operations that abort.
     ("0 +a !; 1 ?a0", "G1a"), ("0 +a !; 1 ?a0 !", "G1a"), ("0 +a0 !; 0 +b0; 1 ?b0", "holds"),
     ("0 +a0 +b1 +c2; 1 ?a0; 1 ?b1 !; 1 ?b1c2", "holds"), ("0 +a0 +b1 +c2; 1 ?a0; 1 ?b1 !; 1 ?c2", "skipped lost"),
-    // Timeouts.
+    // Operations that time out.
     ("0 +a0 ?; 2 +b0; 1 ?b0", "holds"), ("0 +a +b ?; 1 ?a0b1", "holds"), ("0 +a0 +b1 ?; 1 ?b1", "torn"),
     ("0 +a +b ?; 1 ?a0", "inconclusive"), ("0 +a +b ?; \(seek); 1 ?a0; 1 ?-", "torn"),
     // Messages at the end of the log that no consumer has read.

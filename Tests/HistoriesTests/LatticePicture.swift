@@ -1,12 +1,12 @@
 import DistCheckHistories
 
-/// A lattice of models as SVG: stronger ones above, and a line to each of the strongest that a model implies.
+/// Draws a lattice of consistency models as SVG. Stronger models are higher up, and lines show direct implications.
 ///
 /// A model's layer is its longest distance from the top. Models within a layer are swapped while that reduces crossings
 /// (Sugiyama, Tagawa and Toda 1981).
 struct LatticePicture {
   private struct Node {
-    /// Nil where a line only passes through the layer.
+    /// The model to draw, or nil if this node is a placeholder for a line that passes through the layer.
     var entry: Lattice.Entry?
     var x = 0.0
     var above: [Int] = []
@@ -86,7 +86,7 @@ struct LatticePicture {
     }
   }
 
-  /// Moves the models of a layer towards the middle of what they are connected to, without changing their order.
+  /// Moves the models of a layer towards the mean position of their neighbours, without changing their order.
   private mutating func place(_ layer: [Int]) {
     var blocks: [(count: Int, sum: Double, nodes: [Int])] = []
     var offset = 0.0
@@ -109,7 +109,7 @@ struct LatticePicture {
     for block in blocks { for node in block.nodes { nodes[node].x = block.sum / Double(block.count) + offsets[node]! } }
   }
 
-  /// A title in lines that fit a box.
+  /// Wraps a title into lines that fit in a box.
   private static func rows(_ title: String) -> [String] {
     var rows: [String] = []
     for word in title.split(separator: " ") {
@@ -127,7 +127,7 @@ struct LatticePicture {
     .g{fill:var(--ground);stroke:none}
     """
 
-  /// The text of the picture. Models that compare operations of different processes by time have another colour.
+  /// Returns the SVG source. Models that depend on the real-time order between processes have a different colour.
   func svg(title: String) -> String {
     let margin = 12.0
     let left = layers.joined().map { nodes[$0].x - nodes[$0].width / 2 }.min()! - margin

@@ -4,7 +4,7 @@ import Testing
 
 /// Tests the search's interface to a user-defined object type. `HistoryObjectTests` tests the whole command.
 @Suite(.timed) struct ObjectHostTests {
-  /// One type can have both conformances without saying anything about other outcomes.
+  /// A type can conform to both protocols without implementing `otherOutcomes(of:)`, although both provide a default.
   private struct Toggle: RecordedObject, SequentialObject {
     var isOn = false
 

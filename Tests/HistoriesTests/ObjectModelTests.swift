@@ -3,10 +3,10 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Histories whose verdicts are known without the oracle.
+/// Tests histories whose verdicts are known without the oracle.
 @Suite(.timed) struct ObjectModelTests {
-  /// Checks a smallest history that separates the models of each strict implication.
-  /// `consistency.py --witnesses` prints these.
+  /// For each model that is strictly stronger than another, checks a smallest history that tells the two apart.
+  /// `consistency.py --witnesses` prints these histories.
   @Test func witnesses() throws {
     let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures/witnesses.ndjson")
     var count = 0
@@ -61,7 +61,8 @@ import Testing
     #expect(try Script.history(script.joined(separator: ";")).answer("linearizable") == "violated")
   }
 
-  /// Values repeat, so the search runs, and the history is far longer than what a search for a core may visit.
+  /// The violation is explained by three operations, although the history is far longer than the search for an
+  /// explanation may visit. Repeated values force the general search.
   @Test func aLongHistoryHasAShortExplanation() throws {
     let steps = (0..<Scale.size(1000, nightly: 30_000)).map { "0 write \($0 % 3); 1 read nil -> \($0 % 3)" }
     let history = try Script.history(
@@ -74,7 +75,7 @@ import Testing
     #expect(violation.core == Array(history.count - 3..<history.count))
   }
 
-  /// The smallest core of a stale read: the write that it returned, the one after that, and the read.
+  /// Three operations explain a stale read: the write whose value it returned, the next write, and the read itself.
   @Test func staleRead() throws {
     let lines: [[String: Any]] = [("write", 1), ("write", 2), ("write", 3), ("read", 3), ("read", 2), ("read", 3)]
       .enumerated()

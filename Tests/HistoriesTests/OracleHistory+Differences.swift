@@ -7,7 +7,7 @@ extension OracleHistory {
       + history.report().contradictions { (verdicts[$0.name] as? Bool).map(!) }
   }
 
-  /// For each name that an explanation can have, the weakest level that forbids it.
+  /// For each anomaly name, the weakest isolation level that forbids the anomaly.
   private static let forbidding = [
     "G0": "read-uncommitted", "G1a": "read-committed", "G1b": "read-committed", "G1c": "read-committed",
     "incompatible-order": "read-committed", "lost update": "cursor-stability", "fractured read": "read-atomic",

@@ -8,7 +8,7 @@ struct OracleHistory {
   var verdicts: [String: Any]
   var history: RecordedHistory
 
-  /// - Parameter line: What `consistency.py --random` prints.
+  /// - Parameter line: One line of output from `consistency.py --random`.
   init(line: some StringProtocol) {
     let object = try! JSONSerialization.jsonObject(with: Data(line.utf8)) as! [String: Any]
     lines = object["history"] as! [[String: Any]]

@@ -3,10 +3,10 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Verdicts on random histories, compared with those of `Tests/Oracles/consistency.py`, which tries every order.
+/// Compares verdicts on random histories with `Tests/Oracles/consistency.py`, which tries every order.
 ///
-/// `Tests/Scripts/Comparisons/histories` runs this with many more: `DISTCHECK_HISTORIES` is how many of each kind,
-/// `DISTCHECK_HISTORIES_SEED` the seed, and `DISTCHECK_HISTORIES_KIND` the only kind.
+/// `Tests/Scripts/Comparisons/histories` runs this suite on many more histories. `DISTCHECK_HISTORIES` sets the number
+/// per kind, `DISTCHECK_HISTORIES_SEED` sets the seed, and `DISTCHECK_HISTORIES_KIND` selects a single kind.
 @Suite(.timed, .needs(.python))
 struct OracleTests {
   private static let kinds =
@@ -36,7 +36,7 @@ struct OracleTests {
 }
 
 extension Python {
-  /// What the oracle prints.
+  /// Runs the oracle and returns its output.
   static func oracle(_ arguments: [String]) async throws -> String {
     let tests = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
       .deletingLastPathComponent()

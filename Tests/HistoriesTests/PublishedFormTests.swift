@@ -4,9 +4,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The forms in which other tools write histories.
+/// Tests reading the history formats of other tools.
 @Suite(.timed) struct PublishedFormTests {
-  /// A read that misses a write, which returns at time 20.
+  /// A write returns at time 20. A read that starts at time `call` does not see the written value.
   @Test(arguments: [(20, "", "holds"), (21, "", "violated"), (21, "timed out", "holds")])
   func oneRecordForEachOperation(call: Int, error: String, answer: String) throws {
     for text in [

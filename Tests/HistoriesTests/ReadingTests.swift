@@ -6,7 +6,7 @@ import Testing
 /// The reader follows each format's conventions, and does not guess when a file is ambiguous.
 @Suite(.timed) struct ReadingTests {
   @Test(arguments: [
-    // A reply does not replace what was written.
+    // The reply to a write is not mistaken for the written value.
     (#"0 write "a" -> "OK"; 1 read nil -> "a""#, "linearizable", "holds"),
     (#"0 write "a" -> "OK"; 1 read nil -> "OK""#, "linearizable", "violated"),
     ("0 write 1 -> nil; 1 read nil -> 1", "linearizable", "holds"),
@@ -38,16 +38,16 @@ import Testing
     ("0 enqueue [1 2]; 0 dequeue nil -> [1 2]", "linearizable", "holds"),
     ("0 enqueue [1 2]; 0 enqueue [3 4]; 0 dequeue nil -> [3 4]", "linearizable", "refused"),
     ("0 cas [nil 1]; 0 read nil -> 1", "linearizable", "holds"),
-    // Transactions under other names, as in Jepsen's test for long forks.
+    // A transaction can be named `read` or `write`, as in Jepsen's long-fork test.
     ("0 write [[:w 1 1]]; 1 read [[:r 1 nil] [:r 2 nil]] -> [[:r 1 1] [:r 2 nil]]", "strict-serializable", "holds"),
-    // The inferred initial value comes first.
+    // The inferred initial value is ordered before every write.
     ("0 txn [[:w :x 5]]; 0 txn [[:r :x nil]] -> [[:r :x 0]]", "strong-session-serializable", "violated"),
     ("0 txn [[:w :x 5]]; 1 txn [[:r :x nil]] -> [[:r :x 0]]", "strong-session-serializable", "holds"),
-    // Only final reads show convergence.
+    // Eventual consistency can be checked only if the history has final reads.
     ("0 write 1; 1 read nil", "eventual", "refused"),
     ("0 write 1; 1 final-read nil", "eventual", "violated"),
     ("0 write 1; 1 read nil; 1 final-read nil -> 1", "eventual", "holds"),
-    // Without invocations, real time can confirm a model, and never refute it.
+    // Without invocation events, real-time order can confirm a consistency model but cannot refute it.
     ("0 write 1 ); 1 read 1 )", "linearizable", "holds"),
     ("0 write 1 ); 1 read nil )", "linearizable", "inconclusive"),
     ("0 write 1 ); 0 read nil )", "linearizable", "violated"),
@@ -120,7 +120,7 @@ import Testing
     #expect(error?.reason.hasSuffix("--field process=client") == true)
   }
 
-  /// The same stale read in each format.
+  /// Detects the same stale read in every format.
   @Test(arguments: [
     "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n:nemesis\t:info\t:kill\t#<a thing>\n1  :invoke :read nil\n1  :ok :read nil  all (well",
     "Process,Type,F,Value,ERROR\n0,invoke,write,1\n0,ok,write,1\n1,invoke,read,\n1,ok,read,",

@@ -34,7 +34,8 @@ extension RecordedHistory {
     HistoryReport(checking: self, file: "text", models: models.map { ConsistencyModel(resolving: $0)! })
   }
 
-  /// `holds`, `violated` or `inconclusive`; `refused` if the file leaves something open that decides it.
+  /// Returns `holds`, `violated` or `inconclusive`, or `refused` if the verdict depends on information
+  /// that the file lacks.
   func answer(_ model: String) -> String {
     let report = report(model)
     return report.refusal == nil ? report.summary.rawValue : "refused"
@@ -42,7 +43,7 @@ extension RecordedHistory {
 }
 
 extension HistoryReport {
-  /// `lost 2: 5, 7`, for each kind of anomaly.
+  /// One summary for each kind of anomaly, with its count and witnesses, such as `lost 2: 5, 7`.
   var listed: [String] {
     anomalies.map {
       "\($0.name) \($0.count)" + ($0.witnesses.isEmpty ? "" : ": \($0.witnesses.joined(separator: ", "))")
@@ -51,7 +52,7 @@ extension HistoryReport {
 
   /// The anomalies that the report prints, although a model that forbids them is not violated.
   ///
-  /// - Parameter isViolated: By default, what the report itself says.
+  /// - Parameter isViolated: Whether a model is violated. Defaults to the report's own verdict.
   func contradictions(isViolated: ((ConsistencyModel) -> Bool?)? = nil) -> [String] {
     anomalies.flatMap { anomaly in
       findings.filter { finding in

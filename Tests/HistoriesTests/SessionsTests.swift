@@ -6,7 +6,7 @@ import Testing
 /// Compares a specification's checks of client sessions with the verdicts of
 /// `Tests/Oracles/consistency.py` on the same operations.
 ///
-/// `Tests/Scripts/Comparisons/histories` runs this with many more.
+/// `Tests/Scripts/Comparisons/histories` runs this suite on many more histories.
 @Suite(.timed, .needs(.python))
 struct SessionsTests {
   @Test(arguments: ["register", "kv", "repeated"])
@@ -62,7 +62,7 @@ struct SessionsTests {
 }
 
 extension Sessions where Client == Bounded<0, 11>, Key == Bounded<0, 2>, Value == Bounded<0, 15> {
-  /// Replays events. An operation that failed did not happen.
+  /// Replays the events of a history. Failed operations have no effect.
   fileprivate init(_ history: [[String: Any]], keepsTime: Bool) {
     self.init(0, keepsTime: keepsTime)
     for (place, event) in history.enumerated() {

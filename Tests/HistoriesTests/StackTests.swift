@@ -4,9 +4,9 @@ import Testing
 @testable import DistCheckHistories
 
 @Suite(.timed) struct StackTests {
-  /// A run of a correct stack. A request that times out may take effect, or not.
+  /// Generates the history of a correct stack. A request that times out may or may not take effect.
   ///
-  /// - Parameter noise: The percentage of operations that take effect outside their times.
+  /// - Parameter noise: The percentage of operations that take effect outside their recorded time interval.
   private func history(count: Int, timeouts: Int, noise: Int, _ random: inout SplitMix64) -> RecordedHistory {
     func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &random) < percent }
     func slack() -> Double { Double.random(in: 0..<(chance(30) ? 7 : 1), using: &random) }

@@ -2,7 +2,8 @@ import DistCheckHistories
 import TestSupport
 import Testing
 
-/// The textbook example of each anomaly of transactions is listed under its name, and violates the levels that forbid it.
+/// The textbook example of each transaction anomaly is reported by name, and violates the isolation
+/// levels that forbid it.
 @Suite(.timed) struct TransactionAnomalyTests {
   /// A history of overlapping transactions, one per process. Each argument lists the operations and their results.
   private static func concurrent(_ transactions: String...) -> String {

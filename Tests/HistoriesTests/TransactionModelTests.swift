@@ -2,7 +2,7 @@ import DistCheckHistories
 import TestSupport
 import Testing
 
-/// Histories of stores that have an isolation level by construction, and lack a stronger one.
+/// Checks histories from simulated stores that provide one isolation level by construction, but not a stronger one.
 @Suite(.timed) struct TransactionModelTests {
   @Test(arguments: [RecordedHistory.ObjectType.rwRegister, .listAppend])
   func construction(type: RecordedHistory.ObjectType) throws {

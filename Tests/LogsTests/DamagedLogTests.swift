@@ -5,7 +5,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A good and a bad log in every format, truncated at many bytes (see `Scale.cuts`) and mixed with other text.
+/// Tests a valid and an invalid log in every format, truncated at many offsets (see `Scale.cuts`) and
+/// mixed with other text.
 @Suite(.timed) struct DamagedLogTests {
   struct Format: Sendable, CustomTestStringConvertible {
     var testDescription: String
@@ -17,9 +18,9 @@ import Testing
     var event: String
     /// A line of other text, with the placeholder TEXT, or QUOTED for a JSON string.
     var text: String = "TEXT"
-    /// The lengths at which a cut line looks like a prefix with an empty message.
+    /// The lengths at which a truncated line looks like a log prefix followed by an empty message.
     var barePrefixes: [Int] = []
-    /// Whether the file is one document, to which no program appends after a crash.
+    /// Whether the file is a single document, which a program would not append to after a crash.
     var isDocument: Bool { !tail.isEmpty }
     var isTelemetry: Bool { event.contains("TICK000") }
 
@@ -80,7 +81,7 @@ import Testing
     ]
   }()
 
-  /// The name `c12`, when it is cut, becomes the name of the other client.
+  /// The client names are chosen so that truncating `c12` gives the other client's name, `c1`.
   private static let good: [String] = ["Take c12", "Give c12", "Take c1"]
   private static let bad: [String] = ["Take c12", "Take c1", "Give c1"]
 
@@ -116,7 +117,7 @@ import Testing
 
   @Test(arguments: cutFormats) func aFileThatEndsAtAnyByte(format: Format) throws {
     for steps in [Self.good, Self.bad] {
-      // The records of one telemetry document are in no order, so all of the document is evidence.
+      // The records in a telemetry document are unordered, so rejecting the log requires the whole document.
       let isUnordered = format.isDocument && format.isTelemetry
       var events = format.events(steps)
       if isUnordered { events.swapAt(0, 1) }
@@ -138,7 +139,7 @@ import Testing
     }
   }
 
-  /// After the crash, the program continues on a new line, or appends to the cut line.
+  /// After the crash, the program continues on a new line, or appends to the truncated line.
   @Test(arguments: cutFormats.filter { !$0.isDocument }, ["\n", ""])
   func aLineInTheMiddleThatEndsAtAnyByte(format: Format, joint: String) throws {
     let good = format.events(["Take a", "Give a", "Take a", "Give a", "Take a", "Give a"])

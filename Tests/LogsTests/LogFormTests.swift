@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The same three events in each form that systems write.
+/// Reads the same three events in each supported log format.
 @Suite(.timed) struct LogFormTests {
   private let workspace: Workspace
 
@@ -20,7 +20,7 @@ import Testing
     var error: LogError?
   }
 
-  /// Reads as the verifier does: a line of a new form is dismissed if it lacks a field.
+  /// Reads a log as the verifier does. A line in an unfamiliar format is skipped if it lacks the expected fields.
   private func read(_ data: Data, name: String = "log", pattern: String? = nil) throws -> Reading {
     let file = workspace.folder.appending(path: name)
     try data.write(to: file)
@@ -162,7 +162,7 @@ import Testing
     #expect(reading.events == Self.expected && reading.lines == [6, 7, 8] && reading.other == 3, "\(reading)")
   }
 
-  /// Wherever the last event is cut, those before it stay, and no part of it becomes an event.
+  /// Wherever the last event is truncated, the earlier events are still read, and the fragment never becomes an event.
   @Test(arguments: ["numbers in strings", "JSON behind web-1  | ", "json-file", "pretty objects", "an array of lines"])
   func cutAnywhere(form: String) throws {
     let lines = Self.forms[form]!.filter { $0 != "]" }

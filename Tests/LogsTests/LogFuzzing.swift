@@ -1,4 +1,4 @@
-// The libFuzzer entry point: see Tests/Scripts/Fuzzing/fuzz-logs, which compiles it together with the reader of logs. A
+// The libFuzzer entry point: see Tests/Scripts/Fuzzing/fuzz-logs, which compiles it together with the log reader. A
 // test replays the inputs that the fuzzer found.
 #if canImport(DistCheckLogs)
   import DistCheckLogs
@@ -48,7 +48,7 @@ private func visit(_ value: LogValue, depth: Int) {
   _ = (try? value.time, try? value.parsed)
   for element in (try? value.elements) ?? [] where depth < 6 { visit(element, depth: depth + 1) }
   for (name, field) in (try? value.fields) ?? [] where depth < 6 {
-    // Of two fields with one name, the subscript finds the first.
+    // If two fields have the same name, the subscript returns the first.
     precondition(value[name].kind != .missing)
     visit(field, depth: depth + 1)
   }

@@ -4,7 +4,7 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// A log is accepted only if all of it was checked, and rejected only if no gap can be the cause.
+/// A log is accepted only if all of it was checked, and rejected only if a gap in the log cannot explain the mismatch.
 @Suite(.timed) struct LogGapTests {
   private let verify: LockVerifier
 

@@ -29,7 +29,7 @@ import Testing
     return (values, nil)
   }
 
-  /// The inputs that `Tests/Scripts/Fuzzing/fuzz-logs` has kept.
+  /// Replays the inputs saved by `Tests/Scripts/Fuzzing/fuzz-logs`.
   @Test func corpus() throws {
     let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appending(path: "Corpus")
     let files = try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)
@@ -40,7 +40,7 @@ import Testing
     }
   }
 
-  /// Lines that end before, at and after the end of the read buffer.
+  /// Tests lines that end before, at and after the end of the read buffer.
   @Test func bufferBoundaries() throws {
     for length in [65_530, 65_535, 65_536, 65_537, 131_072, 200_001] {
       let first = "{\"n\":1,\"p\":\"" + String(repeating: "x", count: length - 14) + "\"}"

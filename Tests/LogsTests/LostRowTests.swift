@@ -3,7 +3,7 @@ import DistCheckMessages
 import TestSupport
 import Testing
 
-/// A driver whose replies omit structs from a map.
+/// Tests model-based testing with a driver whose replies omit some entries from a map of structs.
 @Suite(.timed) struct LostRowTests {
   private struct Table: Specification {
     typealias Key = ID<Keys, 2>

@@ -4,14 +4,15 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// The telemetry, traces and timestamps that ordinary services write.
+/// Tests reading the telemetry, traces and timestamps that ordinary services write.
 @Suite(.timed) struct ServiceLogTests {
   private let verify: LockVerifier
   private let timed: LockLog = LockLog(order: .partial(skew: 0.1))
 
   init() throws { verify = try LockVerifier() }
 
-  /// A batch of one pod, whose name is the client. A record's second serves as its id.
+  /// Builds an OpenTelemetry batch for one pod. The pod's name identifies the client, and each record's time in seconds
+  /// is also its span ID.
   private func batch(_ pod: String, _ steps: KeyValuePairs<Int, String>, of signal: String = "Spans", more: String = "")
     -> String
   {

@@ -2,7 +2,7 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// JSON as programs in other languages write it.
+/// Tests parsing JSON as programs in other languages write it.
 @Suite(.timed) struct JSONTests {
   @Test(arguments: [
     (#""\ud83d\ude00 \u00e9\b\f\n\/""#, "😀 é\u{8}\u{C}\n/"), (#""😀""#, "😀"), (#""""#, ""),
@@ -18,7 +18,7 @@ import Testing
   ])
   func noText(_ text: String) { #expect(JSON(parsing: text) == nil) }
 
-  /// Trees of values are parsed more leniently than lines of logs.
+  /// The parser for `JSON` values is more lenient than the parser for log lines.
   @Test(arguments: [
     ("+1", "1"), ("01", "1"), (".5", "0.5"), ("1e2", "100.0"), ("\u{C}[\u{B}1]", "[1]"), ("\"\t\"", #""\t""#),
     (#"{"a":1,"a":2}"#, #"{"a":1,"a":2}"#), ("9223372036854775808", "9.223372036854776e+18"),

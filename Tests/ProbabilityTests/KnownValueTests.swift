@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Models whose values are derived analytically. On most of them, other tools are wrong or never finish.
+/// Tests numerically difficult models whose exact values are known analytically.
 @Suite(.timed) struct KnownValueTests {
   private let half = Rational(1, 2)
 
@@ -21,7 +21,7 @@ import Testing
     #expect(found.contains(value) && found.upper - found.lower <= 1e-6 * abs(found.lower), "\(found)")
   }
 
-  /// Haddad and Monmege's chain, which leaves its middle for good once in 2ⁿ tries.
+  /// Haddad and Monmege's Markov chain. Only one in 2ⁿ⁻¹ walks from the middle state reaches an end before returning.
   private func slowChain(_ n: Int) -> PlainModel {
     PlainModel(
       chain: (0...2 * n).map { state in
@@ -125,7 +125,7 @@ import Testing
     #expect(arrived.lower <= chance && chance <= arrived.upper && arrived.upper - arrived.lower < 1e-6 * arrived.lower)
   }
 
-  /// The values are those of the Quantitative Verification Benchmark Set.
+  /// The expected values come from the Quantitative Verification Benchmark Set.
   @Test(arguments: Scale.first(1, of: [(7, "48/7"), (9, "12"), (11, "192/11")])) func hermansRing(
     size: Int, steps: String
   ) throws {

@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Long horizons, values near 1, and means under a condition or under fairness.
+/// Tests long time horizons, values near 1, and expected values under a condition or under fairness.
 @Suite(.timed) struct OperatorQuestionTests {
   private func isAbout(_ found: Enclosure, _ value: Double) -> Bool {
     found.lower <= value * (1 + 1e-12) && value * (1 - 1e-12) <= found.upper && found.isNarrow(2e-6)
@@ -74,7 +74,8 @@ import Testing
     #expect(isAbout(solver.probability(of: plain.goal(2), withinSteps: 1, .least).complement, 1e-12))
   }
 
-  /// Doob's transform is the chain of the runs that reach the condition.
+  /// Checks conditional expectations against Doob's transform, which restricts a Markov chain to the
+  /// runs that reach the condition.
   @Test(arguments: Scale.first(40, of: 1...1000)) func meansUnderACondition(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     var plain = PlainModel(states: 5, choices: 1 + seed % 2, hasRates: seed % 4 == 0, using: &random)

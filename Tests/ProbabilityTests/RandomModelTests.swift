@@ -29,7 +29,7 @@ import Testing
 
   private static let seeds = Scale.first(25, of: 1...500)
 
-  /// - Parameter expected: Nil for infinity.
+  /// Expects every solver method to agree with `expected`, where nil means infinity.
   private func compare(_ expected: Rational?, _ comment: Comment, _ solve: (Effort) throws -> Enclosure) throws {
     for method in Method.allCases {
       let found = try solve(method.effort)
@@ -145,7 +145,8 @@ import Testing
     }
   }
 
-  /// The Taylor series of the matrix exponential. With rates up to 9/2, the remainder after 50 terms is below 10⁻²⁰.
+  /// The reference is the Taylor series of the matrix exponential. With rates up to 9/2, the remainder after 50 terms
+  /// is below 10⁻²⁰.
   @Test(arguments: Scale.first(5, of: 1...100)) func atATime(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     var plain = PlainModel(states: 4, choices: 1, hasRates: true, using: &random)
@@ -175,7 +176,8 @@ import Testing
 }
 
 extension RandomModelTests {
-  /// A fair run eventually takes only some set of choices, each infinitely often. So every set is tried as a trap.
+  /// A fair run eventually repeats a fixed set of choices forever. The reference tries every set, to find where a fair
+  /// run can avoid the goal.
   @Test(arguments: seeds) func underFairness(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     let plain = PlainModel(states: 4, choices: 2, using: &random)

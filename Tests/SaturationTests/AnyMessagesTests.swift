@@ -41,7 +41,7 @@ private struct Scratch: Specification {
     return checker
   }
 
-  /// Sends messages while x goes from one value to another.
+  /// An action that changes `x` from one value to another, and sends the given messages.
   private func step(_ name: String, _ from: Int, _ to: Int, sending notes: Note...) -> Action<Board> {
     Action(name) { s in
       s.x == from
@@ -187,7 +187,7 @@ private struct Scratch: Specification {
 
   // MARK: Learning
 
-  /// Message b seems dead, or equivalent to a, until the search has gone on for some levels.
+  /// For the first few levels of the search, message `b` appears to have no effect, or the same effect as `a`.
   @Test(arguments: [false, true]) func aWrongGuessIsWithdrawn(isAlive: Bool) throws {
     let result = try checker {
       step("Show", 0, -1, sending: .a, .b, .c)
@@ -197,7 +197,8 @@ private struct Scratch: Specification {
       step("Join", 2, 10, sending: .b)
       for x in 10..<15 { step("Up \(x)", x, x + 1) }
       Action("Receive", receiving: \.network) { s, note in
-        // All messages differ before "Join", so only the classes after it are split.
+        // All messages have different effects before "Join", so only the equivalence classes of later
+        // states need to be split.
         if s.x == 2 { s.x = [.a: -2, .b: -3][note] ?? -4 }
         if isAlive && note != .c { s.network.send(.c) }
         if s.x == 15 && note == .b { s.y = 1 }
@@ -206,7 +207,7 @@ private struct Scratch: Specification {
     #expect(result.verdict == .violated, "\(result)")
   }
 
-  /// A node trusts one peer, whose messages matter only later. Symmetry renames the peer on the way there.
+  /// A node trusts one peer, whose messages matter only later. Symmetry reduction renames the peer in the meantime.
   @Test func classesFollowThePermutationsOfSteps() throws {
     struct Trust: Specification {
       typealias Node = ID<Peers, 3>
@@ -243,7 +244,7 @@ private struct Scratch: Specification {
     let result = checker.check()
     // By Burnside's lemma, the 9³ cores (states without their messages) fall into (729 + 3 · 9 + 2 · 9) / 6 orbits.
     #expect(result.holds && result.facts.coreCount == 129, "\(result)")
-    // Messages from the other peer are dead, so few cores need a second state.
+    // Messages from the untrusted peer have no effect, so few cores need a second state.
     #expect(result.distinctStates < 2 * 129)
   }
 
@@ -257,7 +258,8 @@ private struct Scratch: Specification {
     #expect(result.holds && result.distinctStates == 4)
   }
 
-  /// No stored state has b after x is 10. The search fails its own test unless it knows that b can be in flight there.
+  /// No stored state with `x == 10` contains message `b`. The search must still know that `b` can be in flight there,
+  /// or its self-check fails.
   @Test func theMessagesOfACoveredSuccessorAreVerified() throws {
     let result = try checker(.growing) {
       step("Show", 0, -1, sending: .a, .b)
@@ -275,7 +277,8 @@ private struct Scratch: Specification {
     #expect(result.holds && result.facts.coreCount == 8, "\(result)")
   }
 
-  /// A dead message is stored only where it is sent. Symmetry renames its nodes in the steps that follow.
+  /// A dead message (one with no effect) is stored only in the state right after it is sent. Symmetry reduction renames
+  /// its nodes in later steps.
   @Test func possibleMessagesFollowThePermutationsOfSteps() throws {
     struct Race: Specification {
       typealias Node = ID<Peers, 2>

@@ -3,7 +3,7 @@ import TestSupport
 
 enum Peers {}
 
-/// A use of the network that breaks the side condition.
+/// Ways to break the search's assumption that other messages in flight never enable a step or change its effect.
 enum Misuse: Enumeration { case none, needsMessage, needsTwo, waitsForMessage, scans, removes, branches }
 
 /// A symmetric protocol whose rules are drawn from a seed. A node has a phase, and all nodes share a flag.
@@ -83,7 +83,7 @@ struct RandomMessaging<let nodes: Int>: Specification {
   static var models: Models { [] }
 }
 
-/// What a node does in some phase, of its own accord or because of a message.
+/// The step that a node takes in a given phase, either spontaneously or in response to a message.
 struct MessagingRule {
   static let spontaneous = 4
   static let peek = 5

@@ -4,7 +4,7 @@ import DistCheckSearch
 import TestSupport
 import Testing
 
-/// Compares searches with any number of messages with the plain search, and with a naive search on plain values.
+/// Compares the search that allows any number of messages in flight with the plain search and with a naive reference.
 @Suite(.timed) struct RandomMessagingTests {
   private struct Tally {
     var refused = 0

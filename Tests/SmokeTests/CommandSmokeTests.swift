@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Every command and every exit code, once each, with the real executable. `Tests/Integration` tests the details.
+/// Tests every command and every exit code once, with the real executable. `Tests/Integration` tests the details.
 ///
 /// The tests run one at a time, so that only the first one compiles the shared specification.
 @Suite(.timed, .serialized) struct CommandSmokeTests {

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The small form of the random comparisons that need the executable. See `Specifications/README.md`.
+/// A quick version of the random comparisons that need the executable. See `Specifications/README.md`.
 ///
 /// The protocols and the proof are the only specifications that `swift test` compiles with optimisation.
 @Suite(.timed, .serialized) struct GeneratedSpecificationTests {
@@ -73,7 +73,7 @@ import Testing
     let opposites = try #require(plain.report(of: proof.opposites), "\(plain.errors)")
     try #require(opposites.boolean("complete") == true)
 
-    // A proof may leave an invariant undecided, but what it decides must be right.
+    // A proof may leave an invariant undecided, but every verdict that it gives must be correct.
     for name in proof.invariants {
       let matching = properties.first { $0.string("name") == name }
       let property = try #require(matching, "invariant \(name)")
@@ -99,7 +99,7 @@ import Testing
       #expect(report.strings("reductions").contains("partial-order"), "model \(model)")
       #expect(report.string("verdict") == expected.string("verdict"), "model \(model)")
 
-      // If a search ends at a violation, the reduction decides which states it has seen by then.
+      // Compare only complete searches. If a search stops at a violation, its state count depends on the reduction.
       if expected.boolean("complete") == true && report.boolean("complete") == true {
         let states = try #require(report.integer("distinctStates"))
         let allStates = try #require(expected.integer("distinctStates"))

@@ -1,4 +1,4 @@
-/// The specification that the tests of commands and exit codes share, so that it is compiled only once.
+/// A specification shared by the command and exit code tests, so that only one compilation is needed.
 ///
 /// Its model "three letters" has four states in a row, in which zero to three letters have been received.
 enum Inbox {

@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-/// An object in the executable's JSON output. Each accessor returns nil, or nothing, if the key is missing.
+/// An object in the executable's JSON output. Each accessor returns nil or an empty collection if the key is missing.
 struct JSONObject {
   let members: [String: Any]
 

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// The six main results in `Specs`, each with a small model that holds and one that fails.
+/// Checks the six main results in `Specs`, each with a small model that holds and one that fails.
 @Suite(.timed, .serialized) struct SixResultsTests {
   @Test(arguments: [
     ("raft", "four servers elect a leader", "a restart that forgets the vote", "election safety"),

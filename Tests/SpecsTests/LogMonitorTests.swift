@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckConformance
 @testable import Specs
 
-/// Trace validation inside a running program.
+/// Tests trace validation inside a running program.
 struct LogMonitorTests {
   private static func line(_ event: String, _ rm: String) -> String {
     "{\"event\": \"\(event)\", \"event_args\": [\"\(rm)\"]}"

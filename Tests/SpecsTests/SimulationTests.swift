@@ -10,7 +10,7 @@ import Testing
     "a restart that forgets the vote", "votes for any log", "entries after any log", "four terms, any entry committed",
   ]
 
-  /// The models with liveness violations, which these walks do not show.
+  /// The models with liveness violations, which these walks do not detect.
   static let failingForever = ["messages lost for ever", "two of three stop"]
 
   @Test(arguments: Scale.isNightly ? failing : [failing[0]])

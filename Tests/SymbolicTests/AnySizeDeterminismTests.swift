@@ -57,7 +57,7 @@ import Testing
   }
 
   private static func alternateDepths() throws {
-    // The contradiction needs a chain of six instances.
+    // Z3 needs a chain of six quantifier instantiations to find the contradiction.
     let chain = """
       (declare-sort S 0)(declare-fun a () S)(declare-fun f (S) S)(declare-fun p (S Int) Bool)
       (assert (forall ((x S) (n Int)) (! (=> (p x n) (and (< n 5) (p (f x) (+ n 1)))) :pattern ((p x n)))))

@@ -3,7 +3,7 @@ import Testing
 
 @testable import DistCheckAnySize
 
-/// Makes random terms with nested binders, each with Swift code that computes its value without any term.
+/// Generates random terms with nested binders. Each comes with a Swift closure that computes its value independently.
 private struct Generator {
   typealias Values = [Term: Int]
   typealias Made = (term: Term, value: (Values) -> Int)
@@ -82,7 +82,7 @@ private struct Generator {
       return (one.term.equals(other.term), { one.value($0) == other.value($0) ? 1 : 0 })
     case let kind where kind < 4:
       let one = number(scope, 0)
-      // A number that was computed outside of the binders around it, as a closure captures one.
+      // Sometimes use a number that was computed outside the enclosing binders, like a value that a closure captures.
       let other = below(4) == 0 ? number(Array(scope.prefix(2)), 1) : number(scope, depth)
       return kind == 2
         ? (one.term.equals(other.term), { one.value($0) == other.value($0) ? 1 : 0 })

@@ -54,7 +54,7 @@ private struct LogFormulas {
   }
 }
 
-/// The encoding of numbers as pure orders, and of `agrees` as a relation.
+/// Tests the encoding of numbers as pure orders, and of `agrees` as a relation.
 @Suite(.timed) struct AnySizeOrderTests {
   private static let attempt: Attempt = Attempt.ordered[0]
 

@@ -4,7 +4,7 @@ import Testing
 
 @testable import DistCheckAnySize
 
-/// What a proof for all sizes does with the answers and complaints of Z3, and the bounds that it computes for Z3.
+/// Tests how a proof for all sizes handles Z3's answers and errors, and the bounds that it computes for Z3.
 @Suite(.timed) struct AnySizeSolverTests {
   private typealias Term = DistCheckAnySize.Term
 
@@ -77,7 +77,7 @@ import Testing
     #expect(!wasStarvedAgain && !wasQuickQueryStarved && limit.timeout < .seconds(2))
   }
 
-  /// Without shortening, the bounds of so many branches would be too long to be kept.
+  /// With this many branches, the expressions for the bounds must be simplified to stay within the size limit.
   @Test func theBoundsOfManyBranchesContainEveryValue() throws {
     var random = SplitMix64(seed: 1)
     let start = Term.variable(.range(.number(0), Self.size))

@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckFormulas
 @testable import DistCheckProver
 
-/// IC3 and the inference of lemmas, on random systems of three counters, compared with a naive search.
+/// Compares IC3 and lemma inference with a naive search, on random systems of three counters.
 @Suite(.timed, .needs(.z3)) struct ReachabilityTests {
   /// A rule that adds a number to one counter, modulo 4, if the tested counter has a given value.
   private struct Rule {
@@ -76,7 +76,7 @@ import Testing
       )
     }
 
-    /// Tries all 64 states.
+    /// Checks the invariant by trying all 64 states.
     func isInductiveAndSafe(_ invariant: Term) -> Bool {
       var evaluation = Evaluation(of: [invariant], terms)
       let states = combinations([4, 4, 4]).map { $0.map { UInt64($0) } }.filter { state in

@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckFormulas
 @testable import DistCheckReductions
 
-/// Terms are simplified as they are made. Random ones are compared with the same calculation on numbers.
+/// Tests term simplification by comparing random terms with the same calculation on plain integers.
 ///
 /// The inner loops record an issue themselves, because millions of `#expect` calls would take most of the time.
 @Suite(.timed) struct TermTests {

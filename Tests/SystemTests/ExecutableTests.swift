@@ -29,7 +29,7 @@ import Testing
     }
   }
 
-  /// Two megabytes of stack are more than a thread of macOS or musl has by default.
+  /// The test uses 2 MB of stack, which is more than a thread gets by default on macOS or with musl.
   @Test func threadsHaveLargeStacks() {
     func depth(_ rest: Int) -> Int {
       var frame = InlineArray<1024, UInt8>(repeating: 1)
@@ -48,7 +48,7 @@ import Testing
       strings.append(0)
     }
 
-    // An ELF header, the sections of the symbols and of their names, and then the contents of those sections.
+    // The file has an ELF header, section headers for the symbol table and the string table, and then both tables.
     var file = [UInt8](repeating: 0, count: 3 * 64)
     func put(_ value: Int, size: Int, at offset: Int) { file[offset..<offset + size] = bytes(value, size: size)[...] }
     put(0x0102_464C_457F, size: 6, at: 0)

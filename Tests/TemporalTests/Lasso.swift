@@ -15,7 +15,7 @@ struct Lasso: Hashable, CustomStringConvertible {
     return Lasso(stem: Array(letters[..<stem]), loop: Array(letters[stem...]))
   }
 
-  /// Every lasso up to a length of the stem and of the loop.
+  /// Returns every lasso whose stem and loop are at most the given lengths.
   static func all(atoms: Int, stem: Int, loop: Int) -> [Lasso] {
     func words(_ length: Int) -> [[UInt64]] {
       if length == 0 { return [[]] }

@@ -1,7 +1,7 @@
 import DistCheckTemporal
 
 extension LTL {
-  /// The value at a position by the definition, evaluating each position of the word separately.
+  /// Evaluates the formula at one position of the word, directly from the definition of LTL.
   ///
   /// Two iterations of the loop after the position cover every suffix.
   func isTrue(at position: Int, of word: Lasso) -> Bool {

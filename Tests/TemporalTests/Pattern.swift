@@ -4,7 +4,7 @@ import DistCheckTemporal
 /// verification", ICSE 1999. Each occurs globally, before r, after q, between q and r, and after q until r.
 struct Pattern: Sendable, CustomStringConvertible {
   var formula: LTL
-  /// p, q, r and s are atoms 0 to 3.
+  /// The number of atoms in the formula. p, q, r and s are atoms 0 to 3.
   var atoms: Int
   /// The number of states in the automaton for the negated formula.
   var statesOfNegation: Int

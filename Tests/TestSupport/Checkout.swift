@@ -2,7 +2,7 @@ import Foundation
 
 /// The checkout that these tests belong to.
 package enum Checkout {
-  /// The package in `Tests/Integration` reaches this file through a symbolic link.
+  /// The root folder. Symbolic links are resolved because the package in `Tests/Integration` links to this file.
   package static let root = URL(filePath: #filePath).resolvingSymlinksInPath().appending(path: "../../..").standardized
 
   /// The path of a file in `Tests/Scripts/Helpers`.

@@ -18,7 +18,7 @@ package enum Executable {
       var folder = URL(fileURLWithPath: start)
       for _ in 0..<6 {
         let candidate = folder.appending(path: "distcheck")
-        // On a file system that ignores case, a folder `DistCheck` would pass for an executable file.
+        // On a case-insensitive file system, a folder named `DistCheck` could be mistaken for the executable.
         if (try? candidate.resourceValues(forKeys: [.isRegularFileKey]))?.isRegularFile == true { return candidate }
         folder.deleteLastPathComponent()
       }

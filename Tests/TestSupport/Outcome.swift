@@ -16,7 +16,7 @@ package struct Outcome: Sendable {
     self.errors = errors
   }
 
-  /// Runs a program to its end.
+  /// Runs a program and waits for it to exit.
   ///
   /// - Parameters:
   ///   - environment: Changes to the environment of the tests; nil removes a variable.
@@ -29,7 +29,7 @@ package struct Outcome: Sendable {
     if let log = variables["DISTCHECK_COMPILATION_LOG"], let file = Test.current?.sourceLocation.fileName {
       variables["DISTCHECK_COMPILATION_LOG"] = "\(log)-\(file.prefix { $0 != "." })"
     }
-    // A slow machine must not add the suggestions of a long search to standard error.
+    // Delay the advice for long searches, so that it does not appear on standard error on a slow machine.
     variables["DISTCHECK_ADVICE_AFTER"] = "86400"
     for (name, value) in environment { variables[name] = value }
     let output = try Sink()

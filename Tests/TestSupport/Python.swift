@@ -5,7 +5,7 @@ package enum Python {
   /// Whether a module can be imported.
   package static func has(_ module: String) async -> Bool { (try? await run("import \(module)", on: ""))?.code == 0 }
 
-  /// Runs a program that reads `file`, the path of a file with this text.
+  /// Writes `text` to a file and runs a Python program, which finds the file's path in the variable `file`.
   package static func run(_ program: String, on text: String, named name: String = "input") async throws -> Outcome {
     let workspace = try Workspace()
     let file = try workspace.write(name, text)

@@ -4,7 +4,7 @@ import Testing
 /// A tool, file or privilege that a test needs: `@Test(.needs(.z3))`. Without it the test is shown as skipped.
 package struct Requirement: Sendable {
   fileprivate let name: String
-  /// Whether its absence is a failure where `DISTCHECK_CI` is set.
+  /// Whether the test fails instead of being skipped if the requirement is not met and `DISTCHECK_CI` is set.
   fileprivate var isMandatoryInCI = false
   package let isMet: @Sendable () async -> Bool
 
@@ -39,7 +39,8 @@ package struct Requirement: Sendable {
     Requirement(name: path) { FileManager.default.fileExists(atPath: path) }
   }
 
-  /// A file or folder in `../shared`, which is not part of the package. A skipped test names its origin.
+  /// A file or folder in `../shared`, which is not part of the package. If it is missing, the skip message says where
+  /// to get it.
   package static func shared(_ path: String) -> Requirement {
     let repositories = path.split(separator: "/").flatMap { origins[String($0), default: []] }
     precondition(!repositories.isEmpty, "add the origin of \(path) to Requirement.origins")
@@ -57,7 +58,8 @@ package struct Requirement: Sendable {
     "histories": ["anishathalye/porcupine", "jepsen-io/knossos", "jepsen-io/elle", "lassemoldrup/AWDIT"],
   ]
 
-  /// The transition cache, the lines of evaluation errors and the allocation notes need a Linux toolchain's LLVM tools.
+  /// The transition cache, line numbers for evaluation errors and the allocation notes need a Linux
+  /// toolchain's LLVM tools.
   package static let linux = Requirement(name: "Linux") {
     #if os(Linux)
       true
@@ -69,7 +71,7 @@ package struct Requirement: Sendable {
   package static let root = Requirement(name: "to be root") { geteuid() == 0 }
   package static let notRoot = Requirement(name: "not to be root") { geteuid() != 0 }
 
-  /// The `script` of BSD has other options.
+  /// The util-linux version of `script`. The BSD version takes different options.
   package static let terminal = Requirement(name: "the program script of util-linux") {
     (try? await Outcome.of(URL(filePath: "/bin/sh"), ["-c", "script -qec true /dev/null"], in: Checkout.root))?.code
       == 0
@@ -87,14 +89,15 @@ package struct Requirement: Sendable {
     Switches.isOn("DISTCHECK_TEST_DEEP") || Scale.factor > 1
   }
 
-  /// For integration tests that take minutes without the optimiser.
+  /// Marks integration tests that take minutes without the optimiser.
   package static let nightly = Requirement(name: "DISTCHECK_TEST_SCALE=\(Scale.nightly) (nightly)") { Scale.isNightly }
 
   static let isCI = Switches.isOn("DISTCHECK_CI")
 }
 
 extension Trait where Self == ConditionTrait {
-  /// Skips a test or suite unless all requirements are met. Where `DISTCHECK_CI` is set, a tool that CI must have fails it instead.
+  /// Skips a test or suite unless all requirements are met. If `DISTCHECK_CI` is set and a mandatory tool is missing,
+  /// the test fails instead.
   package static func needs(
     _ requirements: Requirement..., sourceLocation: Testing.SourceLocation = #_sourceLocation
   ) -> Self {

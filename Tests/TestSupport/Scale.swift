@@ -17,7 +17,7 @@ package enum Scale {
     return factor
   }()
 
-  /// Whether this is a plain `swift test`, which runs each test in its small form.
+  /// Whether this is a plain `swift test`, which runs the smallest version of each test.
   package static var isSmall: Bool { !Requirement.isCI && factor == 1 }
 
   package static var isNightly: Bool { factor >= nightly }
@@ -61,6 +61,6 @@ package enum Scale {
   /// Small samples vary more. So below the nightly level, a third of the proportional share is enough. The result does
   /// not allow for the even smaller samples of `first(small:ci:of:)`.
   ///
-  /// - Parameter count: The number for all seeds.
+  /// - Parameter count: The number required when all seeds are tried.
   package static func share(of count: Int) -> Int { isNightly ? count : count * factor / (3 * nightly) }
 }

@@ -33,7 +33,7 @@ extension StoredSpecification where Description == StoredProof {
 package struct StoredModel: Codable, Equatable, Sendable {
   package var name: String
   package var verdict: String
-  /// For a program this can be a real range, because the search is free to keep some dead locals.
+  /// The allowed state counts. A program can have more than one, because the search may keep some dead local variables.
   package var distinctStates: ClosedRange<Int>?
   package var generatedStates: Int?
   package var depth: Int?
@@ -46,7 +46,8 @@ package struct StoredModel: Codable, Equatable, Sendable {
   }
 }
 
-/// The models and invariants of a specification that has no interpreter. The plain search decides what is right.
+/// The models and invariants of a specification that has no interpreter. The plain search provides the
+/// expected results.
 package struct StoredProof: Codable, Equatable, Sendable {
   /// The model to prove.
   package var claims: String

@@ -2,7 +2,7 @@ import Foundation
 
 /// The environment variables that turn something on. An empty value and `0` mean off.
 package enum Switches {
-  /// Whether tests write their stored files again, instead of comparing with them.
+  /// Whether tests overwrite their reference files instead of comparing against them.
   package static let writesReferences: Bool = isOn("DISTCHECK_WRITE_REFERENCE")
 
   package static func isOn(_ name: String, in environment: [String: String] = ProcessInfo.processInfo.environment)

@@ -3,7 +3,7 @@ import Testing
 
 /// Appends the time of each test case to the file that `DISTCHECK_TEST_TIMES` names.
 ///
-/// The times that the runner prints include the wait for a turn, so they do not tell which tests are slow.
+/// The times that the runner prints include time spent waiting to run, so they do not show which tests are slow.
 package struct Timed: SuiteTrait, TestTrait, TestScoping {
   package var isRecursive: Bool { true }
 

@@ -27,7 +27,7 @@ package final class Workspace: Sendable {
     try String(contentsOf: folder.appending(path: name), encoding: .utf8)
   }
 
-  /// The names in a folder below this one; none when it does not exist.
+  /// Returns the sorted file names in a subfolder, or an empty array if the subfolder does not exist.
   package func names(in name: String = "") -> [String] {
     let path = folder.appending(path: name).path
     return ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).sorted()

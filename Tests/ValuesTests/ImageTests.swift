@@ -149,7 +149,8 @@ import Testing
   }
 }
 
-/// Lowers specifications whose threads forget their Swift values once these take more than `limit` bytes.
+/// Runs `body` with a limited value cache. In specifications lowered by `body`, each thread discards its cached Swift
+/// values once they exceed `limit` bytes.
 func withValueCache<Result>(limit: Int, _ body: () throws -> Result) rethrows -> Result {
   try StateBridge.$cacheLimit.withValue(limit, operation: body)
 }

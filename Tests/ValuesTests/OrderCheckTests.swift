@@ -3,7 +3,8 @@ import TestSupport
 import Testing
 
 @Suite(.timed) struct OrderCheckTests {
-  /// Has a bounded state, and uses the order of its constants in one place.
+  /// A specification with a bounded state. It depends on the iteration order of its constants in the
+  /// place that `use` selects.
   struct Picker: Specification {
     enum Use { case harmless, effect, dictionary, property, constraint, mayStop, initial, name }
 

@@ -2,8 +2,8 @@ import DistCheck
 import TestSupport
 import Testing
 
-// These declarations compile only as long as the released protocols imply `BitwiseCopyable`. Another file of this target
-// may import DistCheckSwift without affecting them.
+// These declarations compile only as long as the released protocols imply `BitwiseCopyable`. Another file of this
+// target may import DistCheckSwift without affecting them.
 private struct Wrapped<S: Specification>: BitwiseCopyable { var inner: S.State }
 private struct Saved<V: Variables>: BitwiseCopyable { var inner: V }
 private struct Link<M: NetworkMessage>: BitwiseCopyable { var network: Network<2, M> = Network(.unordered) }

@@ -21,7 +21,8 @@ import Testing
     case open(ValueSet<4, Ballot>), sealed(ValueSet<4, Ballot>)
   }
 
-  /// The number of states under symmetry, if a field can take the values that are made from any set of members.
+  /// Counts the states under symmetry reduction, when a field can hold any of the `forms` applied to
+  /// any set of members.
   func orbits<Field>(_ forms: [(Member.Set) -> Field]) throws -> Int {
     let machine = Machine(Holder(field: forms[0]([]))) {
       Action("choose", for: forms.indices, 0..<16) { s, form, bits in

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite(.timed) struct ValueSearchTests {
-  /// All graphs on four nodes.
+  /// A specification whose states are all the graphs on four nodes.
   var graphs: Machine<Holder<[Member: Set<Member>]>> {
     Machine(Holder(field: [:])) {
       Action("join", for: Member.self, Member.self) { _, a, b in
@@ -112,7 +112,8 @@ import Testing
     }
     let rated = Machine(Holder(field: Set([1, 2]))) { Action("stay") { _ in }.rate { s in Fraction(s.field.first!) } }
 
-    // The search has to notice these by itself, without the test that `check` adds afterwards.
+    // The search itself must detect the dependence on iteration order, without the extra test that
+    // `check` runs afterwards.
     #expect(try Checker(mapped.lowered()).check().fault?.fault.message.contains("iteration order") == true)
     #expect(try Checker(rated.lowered()).check().fault?.fault.message.contains("iteration order") == true)
   }

@@ -4,7 +4,7 @@ import DistCheckKernel
 import TestSupport
 import Testing
 
-/// Races with unnamed conditions that use computed properties.
+/// Tests race detection for unnamed conditions that use computed properties.
 @Suite(.timed) struct ComputedConditionTests {
   init() { QuietTraps.enable() }
 
@@ -40,7 +40,7 @@ import Testing
     }
   }
 
-  /// `isBig` fails unless there is a job. The first line is also reached without one.
+  /// A worker whose `isBig` property traps if `job` is nil. The worker can be at its first line without a job.
   private struct Worker: Specification {
     struct Locals: Variables {
       var job: Bounded<0, 3>?
@@ -72,7 +72,8 @@ import Testing
     }
   }
 
-  /// The invariant reads both locals, so none is ever reset. With small sample values, the condition never reads `level`.
+  /// A tank whose `If` condition reads `level` only when `mode` is 77, so small sample values do not reveal the read.
+  /// The invariant reads both locals, so neither is ever reset.
   private struct Tank: Specification {
     struct Locals: Variables {
       var mode = 0

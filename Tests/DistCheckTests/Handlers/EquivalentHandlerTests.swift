@@ -62,8 +62,8 @@ import Testing
     #expect(designs.contains { $0.isFaulty } && designs.contains { $0.threads > 1 && $0.crashes != .never })
   }
 
-  /// Interchangeable threads save states. If fairness distinguishes them, there are as many states as
-  /// with copies of the handler.
+  /// Treating a handler's threads as interchangeable reduces the state count. Strong fairness distinguishes the
+  /// threads, so the count is then the same as for separate copies of the handler.
   @Test(arguments: [false, true])
   func anyIdleThreadTakesARequestOnlyUnderStrongFairness(isStrong: Bool) throws {
     var design = HandlerDesign()

@@ -7,7 +7,8 @@ struct HandlerDesign {
   enum Kind: CaseIterable { case race, connection, crash, duplicate, counter, name }
 
   enum Form {
-    /// The handler has its effect and replies in one step, in two steps, or inside a `Reply`.
+    /// The handler applies its effect and replies in one step, does so in two steps, or applies the
+    /// effect inside a `Reply`.
     case oneStep, effectThenReply, effectInReply
     /// The handler has several threads, which come from `concurrency:` or from copies of the handler.
     case concurrent, repeated
@@ -17,7 +18,7 @@ struct HandlerDesign {
   enum Condition: CaseIterable {
     /// These conditions read a local that other requests write, but small sample values do not reveal the read.
     case mixed, behindRareValue, computed
-    /// No other request can change the result of these.
+    /// No other request can change the result of these conditions.
     case none, perRequest, steady
 
     var isRacy: Bool { [.mixed, .behindRareValue, .computed].contains(self) }
@@ -47,7 +48,8 @@ struct HandlerDesign {
 
   init() {}
 
-  /// Consecutive seeds go through all kinds, and through all references and conditions within their kinds.
+  /// Creates a random design. Consecutive seeds cycle through every kind, and through every reference
+  /// and condition of each kind.
   init(seed: Int) {
     var random = SplitMix64(seed: seed)
     let round = seed / Kind.allCases.count

@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// What the name of a step means in scenarios and formulas.
+/// Tests how scenarios and formulas refer to a handler's steps by name.
 @Suite(.timed) struct HandlerNameTests {
   private struct TwoRequests: Specification {
     typealias Client = ID<Clients, 2>
@@ -73,7 +73,7 @@ import Testing
     #expect(try check(Model("crashing", Crashing(isOneStep: isOneStep))).holds)
   }
 
-  /// Fails at the action that drivers for version 0.4.1 do not know.
+  /// A driver written for version 0.4.1. It throws on the action "crash before sending", which it does not know.
   private struct EarlierDriver: Driver {
     struct UnknownAction: Error {}
     var effects = 0

@@ -8,7 +8,8 @@ struct HandlerSpecification: Specification {
   typealias Client = ID<Clients, 2>
   typealias Body = Statement<State, Single, Server>
 
-  /// What each request adds to `used`. It is far from the small values on which conditions are tried before a search.
+  /// The amount that each request adds to `used`. It is much larger than the sample values used to test conditions
+  /// before a search.
   static let size: Int = 60
 
   var design = HandlerDesign()
@@ -104,7 +105,8 @@ struct HandlerSpecification: Specification {
     Reply(to: \.put) { s, me in 0 }
   }
 
-  /// A named condition is a step of its own, so it shows what a race can do.
+  /// Builds the handler's `If`. A named condition is a separate step, so the named form explores every
+  /// outcome of a race.
   private func branch() -> Body {
     let warn: () -> Body = { Line("warn") { s, me in s.warnings += 1 } }
     if design.kind == .race && form == .repeated { return If("test", { s, me in holds(me) }, then: warn) }
@@ -158,7 +160,7 @@ struct HandlerSpecification: Specification {
     var model = Model("\(form)", self)
     if design.kind == .name && design.reference == .scenario { model = scenario }
     if design.kind == .name && design.reference == .fairness {
-      // With the highest threshold, nothing forces the reply.
+      // With the highest threshold, the reply step gets no fairness, so the handler may never reply.
       let steps =
         ["", ".add"] + (design.condition == .none ? [] : [".warn"]) + (design.threshold < 3 ? [".reply"] : [])
       for handler in handlers {
@@ -170,7 +172,7 @@ struct HandlerSpecification: Specification {
     return design.checksDeadlock ? model : model.mayStopAnywhere()
   }
 
-  /// Two requests overlap. That needs two threads.
+  /// A scenario in which two requests overlap, which is possible only with two threads.
   private var scenario: Model {
     let second = handlers[min(1, handlers.count - 1)]
     return Scenario("\(form)", self) {

@@ -5,15 +5,18 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The search runs a handler in every state to test that dropped requests change nothing, even where no request arrives.
+/// To confirm that dropped requests have no effect, the search runs their handler even in states where no request can
+/// arrive. These tests cover handlers that misbehave in such states.
 @Suite(.timed) struct RequestProbeTests {
   init() { QuietTraps.enable() }
 
-  /// The client asks only after the directory has opened. The handler misbehaves only if it was cancelled instead.
+  /// A directory that is either opened or cancelled. The client calls only an open directory, and the handler
+  /// misbehaves only in a cancelled one.
   struct Directory: Specification {
     enum Misbehaviour: CaseIterable { case none, loops, traps, isSlow }
     var misbehaviour = Misbehaviour.none
-    /// The steps before a cancellation. The random walks before the search do not take 14 of them.
+    /// The number of "wait" steps before "cancel" is enabled. The random walks that precede the search
+    /// never wait this long.
     var delay = 14
 
     struct State: Variables {
@@ -73,7 +76,7 @@ import Testing
     pthread_sigmask(SIG_SETMASK, &none, &mask)
     defer { pthread_sigmask(SIG_SETMASK, &mask, nil) }
 
-    // The timeout only ends a search that hangs.
+    // The timeout is only a safeguard in case the search hangs.
     let system = try Model("", directory).lowered()
     var options = SearchOptions(threads: 1)
     options.dropsLateRequests = drops

@@ -6,11 +6,12 @@ import DistCheckKernel
 
 /// Compares the searches of a `CallDesign` with and without call reduction.
 ///
-/// Equal verdicts would say little, so the two searches also have to reach exactly the same observations.
+/// Comparing only verdicts would be a weak test, so the two searches also have to reach exactly the same observations.
 struct CallComparison {
   struct Flag: Variables { var isSet = false }
 
-  /// Collects the observations of the last attempt of a search. Earlier attempts and walks could hide a missed state.
+  /// Collects the observations made since the search last restarted. Observations from earlier attempts or random walks
+  /// could hide a missed state.
   private final class Recorder: CallReducing {
     var observations: Set<[Int]> = []
     var reduction: CallReduction!
@@ -38,7 +39,8 @@ struct CallComparison {
   private let system: TransitionSystem
   private let mostStates: Int
   private(set) var differences: [String] = []
-  /// The searches that check nothing but the observations. `reduced` is nil if the plain search is too large.
+  /// The results of the two searches that check only the observations. `reduced` is nil if the plain
+  /// search is too large.
   private(set) var plain: CheckResult?
   private(set) var reduced: CheckResult?
   /// The kinds of the properties that both searches have found to be violated.
@@ -57,8 +59,8 @@ struct CallComparison {
   }
 
   private mutating func compareObservations() {
-    // The reduced search also tries lines that it has skipped. If such a state is unreachable, the invariant is false
-    // there, and the search has to start again instead of reporting it.
+    // The reduced search also evaluates the invariant at the lines that merged steps skip. Those states may be
+    // unreachable, which makes this invariant false. The search must then restart instead of reporting a violation.
     func observe(reachable: Set<[Int]>?) -> (result: CheckResult, observations: Set<[Int]>) {
       let specification = CallSpecification<Flag>(design: design)
       let recorder = Recorder()
@@ -80,7 +82,7 @@ struct CallComparison {
     let part = observe(reachable: whole.observations)
     reduced = part.result
     notes += part.result.facts.callNotes
-    // After an evaluation error, the plain search has not made all observations.
+    // An evaluation error stops the plain search early, so observations are compared only if the verdict is "holds".
     if part.result.holds != whole.result.holds {
       differences.append("\(whole.result.verdict) became \(part.result.verdict)")
     } else if whole.result.verdict == .holds {
@@ -90,7 +92,7 @@ struct CallComparison {
     }
   }
 
-  /// - Parameter property: Nil for deadlocks.
+  /// Compares the verdicts of both searches on `property`, or on deadlock if `property` is nil.
   private mutating func compareVerdicts(on property: PropertyTable?) throws {
     let name = property?.name ?? "deadlock"
     let part = search(checking: property, Recorder())
@@ -118,7 +120,7 @@ struct CallComparison {
     return system
   }
 
-  /// - Parameter recorder: Nil for the plain search.
+  /// Runs the reduced search, or the plain search if `recorder` is nil.
   private func search(checking property: PropertyTable?, _ recorder: Recorder?) -> CheckResult {
     var system = restricted(to: property)
     var options = SearchOptions(threads: 1)
@@ -144,7 +146,8 @@ struct CallComparison {
 extension CallDesign {
   /// Lowers the design to a transition system. This invalidates the systems of earlier designs.
   func lowered() throws -> TransitionSystem {
-    // Otherwise designs would share their observations, and the numbers for programs would run out.
+    // Forget the earlier programs. Otherwise, designs would share their observations, and program
+    // numbers would run out.
     LineTable.forgetPrograms(of: ID<Clients, 2>.Processes<CallerLocals>.self)
     LineTable.forgetPrograms(of: ID<Replicas, 2>.Processes<ReplicaLocals>.self)
 

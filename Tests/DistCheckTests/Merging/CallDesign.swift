@@ -1,22 +1,22 @@
 import DistCheck
 import TestSupport
 
-/// A small program with calls, as data. `CallSpecification` turns it into actions.
+/// Describes a small program with remote calls. `CallSpecification` turns the description into actions.
 struct CallDesign {
-  /// What a closure of a client does.
+  /// The effect of a closure in the client's program.
   enum Effect: CaseIterable {
     case nothing, local, durable, distant, exit, freshCounter
     case readShared, readLog, writeShared, sometimesShared, compareCounter
   }
 
   enum Callee: CaseIterable {
-    /// A method that changes its replica, one that only reads it, and a service.
+    /// `put` is a method that changes its replica, `get` is a read-only method, and `log` is a service.
     case put, get, log
   }
 
   struct Request {
     var callee: Callee = .put
-    /// The number of replies that a `CallAll` waits for, of two. Nil for a plain `Call`.
+    /// How many of the two replies a `CallAll` waits for, or nil for a plain `Call`.
     var quorum: Int?
     var collects: Bool = false
     var attempts: Int?
@@ -40,14 +40,15 @@ struct CallDesign {
     /// An `Either` whose second branch is a fault.
     case faultyBranch
     case endlessChoice
-    /// Sets the client's value to 1 if the clock has reached `delayOfObservations` before the disturbance.
+    /// Sets the client's value to 1 if the clock has reached `delayOfObservations` before the
+    /// disturbance (see `hasDisturbance`).
     case readClock
   }
 
   /// The values from which a line chooses.
   enum Options: CaseIterable {
     case both, range, none
-    /// The guard, or the collection, allows the second value only after the disturbance.
+    /// The guard or the collection allows the second value only after the disturbance (see `hasDisturbance`).
     case sharedGuard, sharedCollection
     /// Like `sharedGuard`, but only if the client's value is not 0.
     case sometimesSharedGuard
@@ -70,9 +71,10 @@ struct CallDesign {
   var hasOnCrash: Bool = false
   var budget: FaultBudget?
   var observations: [Observation] = []
-  /// How many steps a clock takes before the observations begin. Random walks do not get that far if it is large.
+  /// The number of clock ticks before properties start to observe the processes. A long delay hides the observations
+  /// from random walks.
   var delayOfObservations: Int = 0
-  /// Whether the state constraint makes the observations too, so that its questions are binding.
+  /// Whether the state constraint also makes the observations. Steps that change an observation then cannot be merged.
   var constraintObserves: Bool = false
   var stepProperty: StepProperty = .none
   var hasConstraint: Bool = false

@@ -4,7 +4,7 @@ import DistCheckKernel
 import TestSupport
 import Testing
 
-/// Merged calls and covering, compared with the plain search.
+/// Compares searches that use call merging and covering with the plain search.
 @Suite(.timed, .serialized) struct CallReductionTests {
   private typealias Request = CallDesign.Request
 
@@ -91,7 +91,7 @@ import Testing
     #expect(try result.distinctStates == search(design, threads: 3).distinctStates)
   }
 
-  /// The choices of all clients would use up the levels before any client has sent a request.
+  /// If choices had priority, they would use up the depth limit before any client sent a request.
   @Test func choicesHaveNoPriorityUnderADepthLimit() throws {
     let design = CallDesign(program: [.choice(.local, .both), .call(Request())], clients: 2)
     let result = try search(design, bounds: Bounds(maxDepth: 4))

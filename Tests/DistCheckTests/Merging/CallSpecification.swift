@@ -2,8 +2,9 @@ import DistCheck
 
 /// The specification of a `CallDesign`.
 ///
-/// Unoptimised code copies a state of a known layout before it calls a closure, and a probe counts that copy as a read. The
-/// state here has a field of a generic type, so it is passed by address, as in the optimised build that `--reduce` uses.
+/// Unoptimised code copies a state of a known layout before it calls a closure, and a probe counts that
+/// copy as a read. The state here has a field of a generic type, so it is passed by address, as in the
+/// optimised build that `--reduce` uses.
 struct CallSpecification<Opaque: Variables>: Specification {
   typealias Client = ID<Clients, 2>
   typealias Replica = ID<Replicas, 2>
@@ -189,7 +190,7 @@ struct CallSpecification<Opaque: Variables>: Specification {
   private func server() -> Statement<State, Replica, ReplicaLocals> {
     switch design.server {
     case .oneStep, .guarded:
-      // The second replica adds the first one's value, so that the order of their steps shows.
+      // The second replica adds the first replica's value, so the result depends on the order of their steps.
       return Handle("put", \.put) { [isGuarded = design.server == .guarded] s, me, value in
         !isGuarded || me.value <= value
       } then: { s, me, value in
@@ -229,7 +230,8 @@ struct CallSpecification<Opaque: Variables>: Specification {
     }
   }
 
-  /// Everything that a property of the design could say about a state. It does not depend on the order of the clients.
+  /// Returns all the values that the design's properties can read in a state. The result does not depend on the order
+  /// of the clients.
   func observe(_ s: State) -> [Int] {
     let values = [s.shared, s.logged, s.replica[0].value, s.replica[1].value].map { Int($0) }
     guard s.clock == design.delayOfObservations else { return values }

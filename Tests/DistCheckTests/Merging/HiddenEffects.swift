@@ -1,15 +1,16 @@
 import DistCheck
 
 enum HiddenEffect: CaseIterable {
-  /// A late request raises a counter, which keeps its rank.
+  /// A late request increases a counter without changing its order relative to the other counters.
   case lateCounter
-  /// An awaited request does the same, and its caller times out later.
+  /// Like `lateCounter`, but the caller is still waiting for the reply, and times out later.
   case awaitedCounter
   /// Only a crash before the reply keeps a handler's effect within the state constraint.
   case crashInQuorum
 }
 
-/// Programs whose violation needs a server's step that looks needless. `CallSpecification` explains `Opaque`.
+/// Programs that violate a property only after a server step that appears to have no effect. See `CallSpecification`
+/// for the purpose of `Opaque`.
 struct HiddenEffects<Opaque: Variables>: Specification {
   typealias Replica = ID<Replicas, 2>
 

@@ -3,7 +3,7 @@ import DistCheck
 enum Awakening: CaseIterable {
   /// The request never has an effect.
   case never
-  /// The request has an effect only if its counter lies strictly between those of the state.
+  /// The request has an effect only if its counter is strictly between the counters in the state.
   case betweenCounters
   /// The request can be served only at the end, and has an effect only once.
   case onlyOnce
@@ -11,8 +11,8 @@ enum Awakening: CaseIterable {
   case blocksConnection
 }
 
-/// A program with a late request that looks harmless for longer than any random walk lasts. `CallSpecification` explains
-/// `Opaque`.
+/// A program with a late request that looks harmless for longer than any random walk lasts.
+/// `CallSpecification` explains `Opaque`.
 struct SleepingRequest<Opaque: Variables>: Specification {
   var awakening: Awakening = .never
 

@@ -51,7 +51,7 @@ import Testing
     ranks.expectShares(result, "seed \(seed), \(ranks.label)")
   }
 
-  /// More levels than a depth label can distinguish, with a violation at the end.
+  /// The system has more levels than a depth label can distinguish, with a violation at the end.
   @Test(arguments: Scale.first(1, of: 0..<40)) func deepLevels(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: 600...700, fields: 3...8, using: &generator)

@@ -26,7 +26,7 @@ struct Ranks {
 
   private let batch: Int
 
-  /// A random configuration with 1 to 5 ranks. Its other numbers range from 1 to 3.
+  /// A random configuration with 1 to 5 ranks. The batch size, credit count and thread count range from 1 to 3.
   static func random(using generator: inout SplitMix64) -> Ranks {
     func small() -> Int { Int.random(in: 1...3, using: &generator) }
     let batch = small()
@@ -41,9 +41,11 @@ struct Ranks {
     "\(size) ranks of \(options.threads!) threads, batches of \(batch), \(options.searchThresholds.credits!) credits"
   }
 
+  /// Runs the distributed search.
+  ///
   /// - Parameters:
-  ///   - adjust: Changes the checker of a rank.
-  ///   - system: Is called for each rank, since ranks share nothing.
+  ///   - adjust: Customises the checker of each rank.
+  ///   - system: Builds the system. It is called once per rank, because ranks share no data.
   func check(
     resuming folder: String? = nil, adjust: (inout Checker, _ rank: Int) -> Void = { _, _ in },
     _ system: () throws -> TransitionSystem
@@ -78,7 +80,7 @@ struct Ranks {
     #expect(result.ranks.reduce(0) { $0 + $1.states } == result.distinctStates, "\(label)")
     let mean = Double(result.distinctStates) / Double(size)
     for rank in result.ranks {
-      // Five standard deviations of a binomial distribution.
+      // Allow five standard deviations of a binomial distribution.
       #expect(abs(Double(rank.states) - mean) <= 5 * mean.squareRoot() + 3, "\(label): \(result.ranks.map(\.states))")
       #expect((rank.bytesSent > 0) == (size > 1), "\(label)")
       #expect(rank.mostBatchesWaiting <= options.searchThresholds.credits! * (size - 1), "\(label)")

@@ -7,7 +7,7 @@ import Testing
 @testable import DistCheck
 @testable import DistCheckMappings
 
-/// Random runs with vector clocks, whose lines are shuffled.
+/// Tests trace validation on random logs that have vector clocks and shuffled lines.
 @Suite(.timed) struct ClockOrderTests {
   private struct Counting: Specification {
     typealias Node = ID<Nodes, 4>

@@ -57,7 +57,7 @@ struct LogReference {
       state.assumingMemoryBound(to: Narrow.self).pointee.number
     }
 
-    /// Lines of a random walk, some of them changed.
+    /// Generates the log lines of a random walk, and corrupts some of them.
     static func random(
       of table: TableSystem, count: Int, _ hidden: Hidden, _ generator: inout SplitMix64
     ) -> [Line] {

@@ -88,7 +88,7 @@ import Testing
     var options = LogTracker.Options()
     options.hidden = HiddenSteps(actions: hidden.actions, limit: hidden.limit)
     let tracker = LogTracker(system, options: options)
-    // A part of the log is followed breadth-first, the rest depth-first.
+    // Validate the first part of the log breadth-first, and the rest depth-first.
     var first = 0
     var outcome = try tracker.begin()
     let before = Int.random(in: 0...lines.count, using: &generator)
@@ -158,7 +158,7 @@ import Testing
     #expect(min(accepted, rejected) > Scale.share(of: 200), "\(accepted), \(rejected)")
   }
 
-  /// The path to a state that a log leads to is a behaviour that fits the log.
+  /// The trace reconstructed from a log must be a real behaviour that matches the log.
   @Test func tracesFit() throws {
     for seed in Scale.first(15, of: 0..<300) {
       var generator = SplitMix64(seed: 900_000 + seed)

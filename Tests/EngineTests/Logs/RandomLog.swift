@@ -4,7 +4,7 @@ import TestSupport
 struct RandomLog {
   struct Line {
     var process: Int
-    /// Nil for a line that the mapping skips.
+    /// The logged action, or nil if the mapping skips this line.
     var action: Int?
     var node: Int?
     var local: Int?
@@ -17,7 +17,7 @@ struct RandomLog {
 
   var rules: NodeRules
   var lines: [Line] = []
-  /// Action 0 is hidden. This is how often it may occur between two lines.
+  /// How often action 0, which is hidden from the log, may occur between two lines.
   var hiddenLimit: Int
   /// Whether the lines are in the order in which they happened.
   var isTotal: Bool
@@ -44,7 +44,7 @@ struct RandomLog {
         if line.node != nil, generator.chance(showsValues) { line.local = state.local[node] }
         if generator.chance(showsValues / 2) { line.shared = state.shared }
       }
-      // The error of each time is at most half the skew, so that times can step back.
+      // Each timestamp is off by up to half the clock skew, so timestamps can go backwards.
       line.time = skew.map { Double(step) + Double(Int.random(in: 0...Int($0), using: &generator)) }
       if hasClocks {
         if generator.chance(0.4) {
@@ -108,7 +108,7 @@ struct LogOracle {
   /// The largest number of lines that a behaviour without violations matches. `most` also allows violations.
   private(set) var mostWhole = 0
   private(set) var most = 0
-  /// Whether some step left the range of a value.
+  /// Whether any step produced an out-of-range value.
   private(set) var hasOverflow = false
   private let log: RandomLog
   private let lines: [RandomLog.Line]

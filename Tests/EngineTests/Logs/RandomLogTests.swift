@@ -7,7 +7,7 @@ import Testing
 @testable import DistCheck
 @testable import DistCheckMappings
 
-/// Random logs in files, verified with every strategy and with thresholds of 1, 2 and 3, compared with `LogOracle`.
+/// Compares trace validation with `LogOracle` on random log files, using every strategy and thresholds of 1, 2 and 3.
 @Suite(.timed) struct RandomLogTests {
   @Test func agreeWithTheOracle() throws {
     let workspace = try Workspace()

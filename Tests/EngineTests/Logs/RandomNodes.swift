@@ -1,7 +1,8 @@
 import DistCheck
 import TestSupport
 
-/// Three interchangeable nodes whose actions are random tables. Some actions touch only their node, so that events commute.
+/// Three interchangeable nodes whose actions are random tables. Some actions touch only their node, so
+/// that events commute.
 struct NodeRules {
   struct State: Hashable {
     var local = [0, 0, 0]
@@ -9,7 +10,7 @@ struct NodeRules {
     var owner: Int?
   }
 
-  /// A value of 3 is out of range.
+  /// The values that an action assigns. The value 3 is out of range.
   struct Effect {
     var local: Int
     var shared: Int?
@@ -53,7 +54,7 @@ struct NodeRules {
     return rules
   }
 
-  /// Nil if the action is not enabled. The result may be out of range.
+  /// Returns the next state, or nil if the action is disabled. The state may contain an out-of-range value.
   func successor(of state: State, action: Int, node: Int) -> State? {
     let row = Self.row(local: state.local[node], shared: state.shared, owner: state.owner, node: node)
     guard let effect = effects[action][row] else { return nil }

@@ -2,7 +2,7 @@ import DistCheck
 
 /// A small system that exercises every search feature.
 ///
-/// Three interchangeable climbers go up, and the state constraint keeps them close together. Beside them, one
+/// Three interchangeable climbers go up, and the state constraint keeps them close together. In addition, one
 /// independent step writes a field that nothing reads, and sends a message that changes nothing. At the top, the only
 /// step changes nothing.
 struct Climbers<Extra: ClimbersExtra>: ValueSpecification {

@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckMarkov
 @testable import DistCheckSearch
 
-/// Every pair of features that a plan allows, compared with the plain search.
+/// Compares every allowed pair of search features with the plain search.
 ///
 /// A new feature needs code in `FeatureRun` that enables it, and a check in `wasActive`. Until then, this suite does
 /// not compile or fails.
@@ -66,7 +66,7 @@ import Testing
     if verdict == .violated {
       try expectSameViolation(result, plain, of: try run.plain.system(), run)
     } else if run.uses(.lossyStorage) || pair.isLimited {
-      // These searches never claim that all holds, but must not find a violation either.
+      // These searches can never prove that the properties hold, but they must not report a violation either.
       #expect(result.verdict == .inconclusive, "\(result)")
     } else if run.uses(.anyMessages) {
       #expect(result.verdict == .holds, "\(result)")
@@ -74,7 +74,7 @@ import Testing
     } else {
       #expect(result.verdict == .holds, "\(result)")
       #expect(result.properties.allSatisfy { $0.verdict == .holds || $0.kind == .sometimes && run.uses(.fewestFaults) })
-      // A system whose processes are all done may stop.
+      // With calls, there is no hidden deadlock, because a system may stop once all its processes have finished.
       let stalls = run.hasCalls ? 0 : 1
       #expect(result.remarks.count { $0.text.contains("hidden deadlock") } == stalls)
       #expect(result.remarks.map(\.text) == plain.remarks.map(\.text))
@@ -107,7 +107,7 @@ import Testing
 
   // MARK: Evidence
 
-  /// Whether the results show that a feature has really taken part.
+  /// Whether the results show that the search really used the feature.
   private func wasActive(_ feature: SearchFeature, in pair: Pair, _ holding: CheckResult, _ failing: CheckResult) throws
     -> Bool
   {

@@ -17,7 +17,7 @@ struct FeatureRun: Hashable {
   /// Whether this is the reference run, which uses only the features that change what is checked.
   var isPlain = false
 
-  /// These features decide what is checked. All others must leave the verdict alone.
+  /// These features decide what is checked. No other feature may change the verdict.
   private static let questions: Set<SearchFeature> = [
     .faultBudget, .chance, .laterStart, .temporalProperties, .quantities, .witnesses,
   ]
@@ -30,7 +30,7 @@ struct FeatureRun: Hashable {
   /// Whether the specification has a client that calls a server.
   var hasCalls: Bool { !features.isDisjoint(with: [.lateRequests, .mergedCalls, .covering]) }
 
-  /// The run that asks the same question of the same specification, without any other feature.
+  /// The reference run, which checks the same properties of the same specification with all other features off.
   var plain: FeatureRun {
     let shapingTheState: Set<SearchFeature> = [
       .erasure, .pooledValues, .lateRequests, .mergedCalls, .covering, .spilling,
@@ -66,7 +66,7 @@ struct FeatureRun: Hashable {
     if isPlain { system.erasure = nil }
     if uses(.symmetry) { system = try system.symmetric() }
     if uses(.tables) { traceByHand(&system) }
-    // A search for the fewest faults goes through budgets of its own.
+    // A search for the fewest faults sets its own fault budgets.
     if uses(.faultBudget) && !uses(.fewestFaults) { system = system.withFaults(Self.budget) }
 
     if uses(.laterStart) {
@@ -183,7 +183,7 @@ struct FeatureRun: Hashable {
       options.tables.directInterval = 4
     }
     if uses(.tables) && uses(.sieve) {
-      // The guard filter serves the first levels, until the transition cache takes over.
+      // The guard filter handles the first levels, until the transition cache takes over.
       options.tables.use = .auto
       options.tables.leastStates = 30
       options.tables.leastLevel = 2
@@ -192,7 +192,7 @@ struct FeatureRun: Hashable {
     return options
   }
 
-  /// Many pairs are compared with the same runs.
+  /// Caches results, because many feature pairs are compared with the same reference runs.
   nonisolated(unsafe) private static var results: [FeatureRun: CheckResult] = [:]
   private static let lock = NSLock()
 

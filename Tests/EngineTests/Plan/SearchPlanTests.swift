@@ -11,7 +11,7 @@ import Testing
     return SearchPlan(requestedFeatures)
   }
 
-  /// A plan decides in the order of the features, so a rule that looked ahead would be ignored.
+  /// A plan decides on the features in order, so a rule that depended on a later feature would be ignored.
   @Test func rulesDependOnlyOnEarlierFeatures() {
     for rule in SearchRule.all {
       let inputs = rule.causes + [rule.condition].compactMap { $0 }
@@ -54,7 +54,7 @@ import Testing
     #expect(plan(demanding: [.sieve, .tables]).refusal?.feature == .tables)
   }
 
-  /// The engine plans again for the system that a plan has restricted, and must come to the same features.
+  /// The engine plans a second time after applying a plan to the system. Both plans must select the same features.
   @Test func randomRequestsGiveStablePlansWithoutConflicts() {
     var generator = SplitMix64(seed: 1)
     for _ in 0..<500 {
@@ -69,7 +69,7 @@ import Testing
 
   // MARK: The manual
 
-  /// With `DISTCHECK_WRITE_REFERENCE=1`, this writes the table instead.
+  /// Checks the manual's table of feature combinations. With `DISTCHECK_WRITE_REFERENCE=1`, rewrites the table instead.
   @Test func theManualHasTheRules() throws {
     let page = Checkout.root.appending(path: "Documentation/Combinations.md")
     let text = try String(contentsOf: page, encoding: .utf8)
