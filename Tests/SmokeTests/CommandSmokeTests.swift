@@ -164,7 +164,7 @@ import Testing
   }
 
   @Test func mutateTriesChanges() async throws {
-    let report = try json(await run("mutate", ["--json"]), code: 0)
+    let report = try json(await run("mutate", ["--json", "--strict"]), code: 1)
     let verdicts = report.objects("mutants").compactMap { $0.string("verdict") }
     #expect(verdicts.contains("noticed"))
   }

@@ -22,7 +22,11 @@ final class StateNumbers {
     slots.deallocate()
   }
 
-  @inline(__always) subscript(number: Int) -> UnsafePointer<UInt64> { UnsafePointer(words.start + number &* width) }
+  @inline(__always)
+  subscript(number: Int) -> UnsafePointer<UInt64> {
+    assert(number >= 0 && number < count)
+    return UnsafePointer(words.start + number &* width)
+  }
 
   @inline(__always) func prefetch(_ hash: UInt64) { ce_prefetch(slots + slot(hash: hash, of: slotCount)) }
 

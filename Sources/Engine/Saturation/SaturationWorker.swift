@@ -94,7 +94,7 @@ final class SaturationWorker {
     runner.begin()
     if phase == .saturation && stored.version < 0 { checkCore(chunk) }
 
-    // Of all stored states, only an initial one can be outside the constraint.
+    // A stored state can be outside the constraint only if it is an initial state.
     if stored.parent < 0 {
       runner.look(at: runner.core)
       guard runner.isWithinConstraint() else { return true }

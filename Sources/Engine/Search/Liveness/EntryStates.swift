@@ -20,7 +20,10 @@ final class EntryStates {
   var byteCount: Int { memory.byteCount }
 
   @inline(__always)
-  func contains(_ number: Int) -> Bool { words[number &>> 6] &>> UInt64(number & 63) & 1 != 0 }
+  func contains(_ number: Int) -> Bool {
+    assert(number >= 0 && number / 8 < byteCount)
+    return words[number &>> 6] &>> UInt64(number & 63) & 1 != 0
+  }
 
   /// The next entry state in the same word of the bit set, or `number` itself if there is none.
   @inline(__always)

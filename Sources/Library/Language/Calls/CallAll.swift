@@ -68,7 +68,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
       })
   }
 
-  let hear = ActionTable(
+  let receive = ActionTable(
     ": reply", file, line, .none, nil, Receipts(repliesOf: method, to: Identity.self),
     instanceCount: { method.of($0).pointee.replies.receiptCount },
     expand: { source, buffer, first, limit in
@@ -128,7 +128,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
   }
   timeOut.isFaulty = { method.pendingTargets(of: $1, step, in: $0, depth: ServerTable.mostDepth) != 0 }
 
-  var actions = policy.timesOut ? [send, hear, timeOut] : [send, hear]
+  var actions = policy.timesOut ? [send, receive, timeOut] : [send, receive]
   if let condition = quorum.condition {
     // Another thread can make the quorum's condition true, so the call needs a step that ends it without a reply.
     actions.append(

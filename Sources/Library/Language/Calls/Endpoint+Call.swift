@@ -102,7 +102,7 @@ extension Endpoint {
         })
     }
 
-    let hear = ActionTable(
+    let receive = ActionTable(
       ": reply", file, line, .none, nil, Receipts(repliesOf: self, to: Identity.self),
       instanceCount: { of($0).pointee.replies.receiptCount },
       expand: { source, buffer, first, limit in
@@ -147,7 +147,7 @@ extension Endpoint {
     timeOut.isFaulty = { pendingTargets(of: $1, step, in: $0, depth: ServerTable.mostDepth) != 0 }
 
     let call = ProgramStep(
-      name, file, line, step, policy.timesOut ? [send, hear, timeOut] : [send, hear],
+      name, file, line, step, policy.timesOut ? [send, receive, timeOut] : [send, receive],
       call: ProgramStep.Call(service: offset, policy, isToAll: false, result: local.offset),
       onCrash: crashOfCaller(Process.self, step),
       flaw: local.flaw, canProceed: StateTest { pendingTargets(of: $1, step, in: $0, depth: $2) != 0 })

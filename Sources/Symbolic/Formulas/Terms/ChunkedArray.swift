@@ -25,6 +25,7 @@ struct ChunkedArray<Element> {
 
   /// Appends an element. `index` must be the current number of elements.
   func append(_ element: Element, at index: Int) {
+    assert(index >= 0 && index < Self.capacity)
     let chunk = index / Self.chunkSize
     if chunks[chunk] == nil { chunks[chunk] = .allocate(capacity: Self.chunkSize) }
     (chunks[chunk]! + index % Self.chunkSize).initialize(to: element)
