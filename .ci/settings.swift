@@ -15,6 +15,11 @@ for target in package.targets where !target.isC {
     settings.append(.unsafeFlags(["-O", "-DOPTIMIZED"], .when(configuration: .debug)))
   }
 
+  // These modules are optimised in every build, so their assertions would otherwise never run.
+  if ["Saturation", "Symmetry", "Tables"].contains(target.shortName) {
+    settings.append(.unsafeFlags(["-assert-config", "Debug"], .when(configuration: .debug)))
+  }
+
   // The macros of Swift 6.3's testing library expand to code that has warnings.
   if target.type != .test { settings.append(.treatAllWarnings(as: .error)) }
   target.swiftSettings = settings

@@ -53,6 +53,16 @@ nonisolated(unsafe) private var sink = 0
 @Suite(.timed) struct FaultTests {
   init() { QuietTraps.enable() }
 
+  @Test func aRealCrashStillPrintsItsMessage() async {
+    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
+      QuietTraps.enable()
+      ignoringTraps { fatalError("a caught trap") }
+      fatalError("a real crash")
+    }
+    let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+    #expect(errors.contains("Fatal error: a real crash"))
+  }
+
   /// The Swift runtime records each access to a class property on the stack. An access that stayed open after an
   /// evaluation error would conflict with the next access.
   @Test func failureEndsTheAccessesInProgress() {
