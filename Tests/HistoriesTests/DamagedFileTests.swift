@@ -152,12 +152,34 @@ import Testing
     let text = "process,type,f,value\n0,invoke,write,12\n0,ok,write,12\n0,invoke,read,\n0,ok,read,\(value)"
     #expect(answer(Array(text.utf8), .csv) == expected)
   }
+
+  /// No cell has a digit or a built-in function name, so only `draw` shows that the last row is an event.
+  @Test(arguments: [true, false]) func aMistypedRowWithACustomFunctionIsAnError(isObject: Bool) throws {
+    var options = ReadingOptions()
+    if isObject { options.workload = .object } else { options.functions = ["draw": "read"] }
+    func read(_ type: String) throws -> RecordedHistory {
+      try RecordedHistory(file: Array("process,type,f,value\nb,invoke,draw,\nb,\(type),draw,y\n".utf8), options)
+    }
+
+    #expect(try read("ok").count == 1)
+    #expect(throws: LogError.self) { try read("okay") }
+  }
+
+  @Test(arguments: ["", "INFO  jepsen.util - "], ["1", "bob"])
+  func aMistypedJepsenEventIsNotIgnored(prefix: String, process: String) {
+    let lines = [
+      "0\t:invoke\t:write\t1", "0\t:ok\t:write\t1", "0\t:invoke\t:read\tnil", "0\t:ok\t:read\t1",
+      "\(process)\t:invoke\t:read\tnil", "\(process)\t:okay\t:read\t7",
+    ]
+    let text = lines.map { prefix + $0 + "\n" }.joined()
+    #expect(answer(Array(text.utf8), .jepsenTable) == "inconclusive")
+  }
 }
 
 extension RecordedHistory {
   /// Parses bytes as a file. If the last line has no line ending, it is treated as possibly truncated.
-  init(file bytes: [UInt8]) throws {
-    var reader = HistoryReader(file: "text", options: ReadingOptions())
+  init(file bytes: [UInt8], _ options: ReadingOptions = ReadingOptions()) throws {
+    var reader = HistoryReader(file: "text", options: options)
     for (index, line) in bytes.split(separator: 10).enumerated() {
       try line.withUnsafeBytes { try reader.take($0, index + 1, isUnfinished: line.endIndex == bytes.count) }
     }

@@ -17,6 +17,8 @@ struct CSVEvents {
   private let columns: [ReadingOptions.Field: Int]
   /// The greatest length of a row's last cell so far.
   private var longestEnding: Int = 0
+  /// The function names from `--function` and from earlier events. A user-defined type can have any names.
+  private var functionNames: Set<String>
 
   /// Returns nil unless the line is the CSV header of a history, rather than a title or a comment.
   init?(header: UnsafeRawBufferPointer, _ options: ReadingOptions) {
@@ -38,6 +40,7 @@ struct CSVEvents {
     self.anchor = anchor
     self.columns = columns
     hasRecords = call != nil
+    functionNames = Set(options.functions.keys)
   }
 
   mutating func take(
@@ -56,7 +59,8 @@ struct CSVEvents {
     while cells.count > names.count, cells.last == [] { cells.removeLast() }
 
     // Pass on a complete row even if its event type is invalid, so that the parser can report the mistake.
-    guard isEvent(cells) || cells.count == names.count && namesFunction(cells) else {
+    let function = text(columns[.f], cells) ?? ""
+    guard isEvent(cells) || cells.count == names.count && isFunction(function) else {
       if events.shape.resembles(line) {
         return events.skipDamagedLine(first, "the line looks like an event, but is not a CSV row")
       }
@@ -80,6 +84,8 @@ struct CSVEvents {
       guard hasRecords, cells.count < names.count else { throw error }
       return events.skipDamagedLine(first, error.reason, remains: row)
     }
+
+    if !function.isEmpty { functionNames.insert(function) }
 
     let last = cells[cells.count - 1]
     if cells.count < names.count { cuts.addShortLine(first, operation: events.builder.latestOperationLine) }
@@ -112,9 +118,7 @@ struct CSVEvents {
 
   private static let types: Set<String> = ["invoke", "ok", "fail", "info"]
 
-  private func namesFunction(_ cells: [[UInt8]]) -> Bool {
-    text(columns[.f], cells).flatMap { Function(named: $0) } != nil
-  }
+  private func isFunction(_ word: String) -> Bool { functionNames.contains(word) || Function(named: word) != nil }
 
   /// Whether a row lacks a cell that its event needs. Some writers leave out the empty cells at the end of a row.
   private func isCut(_ cells: [[UInt8]], _ options: ReadingOptions) -> Bool {
@@ -136,7 +140,7 @@ struct CSVEvents {
     let hasNumber = words.contains { $0.first?.isNumber == true }
     let isFullRow =
       cells.count >= names.count && hasNumber && !words[anchor].isEmpty && !words.contains { $0.contains(" ") }
-    let hasKeyword = words.count > 1 && words.contains { Self.types.contains($0) || Function(named: $0) != nil }
+    let hasKeyword = words.count > 1 && words.contains { Self.types.contains($0) || isFunction($0) }
     guard isFullRow || hasKeyword || words.first.flatMap({ Double($0) }) != nil else {
       return events.skipForeignLine(line)
     }

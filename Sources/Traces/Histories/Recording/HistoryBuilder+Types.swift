@@ -74,7 +74,7 @@ extension HistoryBuilder {
     return function
   }
 
-  private func renamed(_ name: Value, _ event: Event) -> Function? {
+  func renamed(_ name: Value, _ event: Event) -> Function? {
     options.functions.isEmpty ? nil : options.functions[event.shown(name)].flatMap { Function(named: $0) }
   }
 

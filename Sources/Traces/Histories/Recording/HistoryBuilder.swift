@@ -221,7 +221,7 @@ struct HistoryBuilder {
 
   /// Discards a completion whose invocation is missing, and records whether its operation may have changed the store.
   private mutating func dropCompletion(_ event: Event, _ fields: EventFields, _ outcome: RecordedHistory.Outcome) {
-    let named: Function? = fields.f.flatMap { Function(event.text($0)) }
+    let named: Function? = fields.f.flatMap { renamed($0, event) ?? Function(event.text($0)) }
     if outcome != .failed, named?.returnsValue != true { skipped.hasDroppedUpdate = true }
   }
 

@@ -29,8 +29,13 @@ enum JepsenLog {
     while true {
       let type = word(&rest)
       let isNumber = !process.isEmpty && process.allSatisfy { $0 &- 48 < 10 }
-      if isType(type), isTable || isNumber || followsLogger && rest.first(where: { $0 > 0x20 }) == UInt8(ascii: ":") {
-        return operation(process, type, rest)
+      let hasFunction = rest.first { $0 > 0x20 } == UInt8(ascii: ":")
+      if isType(type), isTable || isNumber || followsLogger && hasFunction { return operation(process, type, rest) }
+
+      // A process can also have a name. Its line is then recognised by the keywords in the next two columns.
+      let isName = process.first.map { Unicode.Scalar($0).properties.isAlphabetic } == true
+      if isName, isTable || followsLogger && rest.first == 9, type.first == UInt8(ascii: ":"), hasFunction {
+        return .damaged
       }
 
       if isNumber, isTable ? process.startIndex == 0 : followsLogger {
