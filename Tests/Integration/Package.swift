@@ -7,7 +7,7 @@ let package = Package(
   name: "Integration",
   platforms: [.macOS(.v26)],
   targets: [
-    // A link to the support code of the other tests.
+    // This folder is a symbolic link to the main package's test support code.
     .target(name: "TestSupport", path: "TestSupport", exclude: ["QuietTraps.swift", "RandomFormulas.swift"]),
     .testTarget(
       name: "CommandTests", dependencies: ["TestSupport"], path: "CommandTests",

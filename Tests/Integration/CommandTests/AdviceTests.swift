@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Common mistakes, and the advice that is printed before the compiler's message.
+/// Tests the advice that distcheck prints before the compiler's error message for common mistakes.
 @Suite(.timed) struct AdviceTests {
   /// The part of the specification that contains the mistake.
   enum Place { case field, helper, action, property }
@@ -10,7 +10,7 @@ import Testing
   struct Mistake: Sendable {
     var place: Place
     var text: String
-    /// The line of the mistake, and what the advice begins with.
+    /// The line number of the mistake, followed by the start of the expected advice.
     var advice: String
 
     init(_ place: Place, _ text: String, _ advice: String) {

@@ -91,7 +91,7 @@ import Testing
     #expect(outcome.errors.split(separator: "\n").count == 1)
   }
 
-  /// The models are looked up by number and by name.
+  /// Models are looked up by both index and name, so a list of models that changes between runs is an error.
   @Test func otherModelsInEveryRun() async throws {
     try workspace.write(
       "tick.swift", specification(models: "Model(\"run \\(getpid())\", Tick()); Model(\"x\", Tick())"))

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A proof for all sizes claims nothing false, and no more sizes than it has covered.
+/// A proof for all sizes must not make a false claim, or claim sizes that it has not covered.
 @Suite(.timed, .serialized, .needs(.z3)) struct AnySizeClaimTests {
   private func prove(_ options: String, adding model: String = "") async throws -> Outcome {
     let workspace = try Workspace()
@@ -56,7 +56,7 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains("\" \(extent), and"), "\(outcome)")
   }
 
-  /// `Roomy` breaks at four nodes, and `Idle` at no size.
+  /// Runs the command on a file with two specifications: `Roomy` fails with four nodes, and `Idle` holds at every size.
   private func run(onRoomy arguments: String) async throws -> Outcome {
     let workspace = try Workspace()
     func specification(_ name: String, most: String, models: String) -> String {
@@ -82,8 +82,8 @@ import Testing
     #expect(outcome.output.contains("it is violated at nodes=4; short searches found no violation"), "\(outcome)")
   }
 
-  /// The models of `Outer` use a type with different size names, and another type named `Outer`. The models of `Spaced`
-  /// use that type itself, and the same type with a different `Space`.
+  /// A model can instantiate a type other than the specification that declares it. This test covers a type with
+  /// different size parameters, a type with the same name, and the same type nested in a different `Space`.
   @Test func sizesAreThoseOfTheModelsOwnType() async throws {
     let workspace = try Workspace()
     let body = """

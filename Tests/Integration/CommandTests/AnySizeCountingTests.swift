@@ -1,8 +1,8 @@
 import TestSupport
 import Testing
 
-/// Copies of messages, sums and assumptions in `prove --any-size`. Each mistake shows only at sizes at which the
-/// formulas are not compared with the compiled code.
+/// Tests how `prove --any-size` handles duplicate messages, sums and assumptions. Each mistake appears only at sizes
+/// that are too large for the cross-check of the formulas against the compiled code.
 @Suite(.timed, .serialized, .needs(.z3)) struct AnySizeCountingTests {
   private static let source = #"""
     import DistCheck
@@ -145,7 +145,7 @@ import Testing
     #expect(outcome.output.contains("a complete search finds no violation at nodes=1; nodes=2"))
   }
 
-  /// The property is true, but needs the pigeonhole principle for four sets.
+  /// The property is true, but Z3 cannot prove it for all sizes, because that needs the pigeonhole principle.
   @Test(.needs(.deep)) func withoutAnAnswerTheVerdictForOneSizeStays() async throws {
     let outcome = try await prove(variant: 5)
     #expect(outcome.code == 20 && outcome.output.contains("proves \"four sets\" for this size only"), "\(outcome)")

@@ -1,7 +1,8 @@
 import TestSupport
 import Testing
 
-/// Declarations that look like others in SIL. Each matters only at sizes at which formulas and code are not compared.
+/// Tests declarations that are easy to confuse in SIL, the compiler's intermediate language. Confusing them would
+/// matter only at sizes that are too large for the cross-check of the formulas against the compiled code.
 @Suite(.timed, .needs(.z3)) struct AnySizeDeclarationTests {
   @Test(arguments: [
     """

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What `prove --any-size` shows when there is no proof.
+/// Tests the output of `prove --any-size` when it finds no proof.
 @Suite(.timed, .serialized, .needs(.z3)) struct AnySizeFailureTests {
   /// The assumption allows only one small size, so that few sizes are compiled.
   private static let source = #"""
@@ -92,7 +92,8 @@ import Testing
     #expect(replay.output.contains("has no entry at index 0"), "\(replay)")
   }
 
-  /// `--smt` writes its file only when the induction has finished.
+  /// `--smt` writes its queries only after the induction finishes, so their absence shows that the
+  /// command did not wait.
   @Test func theSearchDoesNotWaitForAFailingInduction() async throws {
     let outcome = try await prove("--model 'all sizes' -D topic=5 --smt queries; test $? = 12 && test ! -s queries")
     #expect(outcome.code == 0, "\(outcome)")
@@ -105,13 +106,13 @@ import Testing
     #expect(outcome.output.contains("it may be false at a large size"), "\(outcome)")
   }
 
-  /// The asymmetry shows too late for the sampled test of symmetry.
+  /// This model's asymmetry appears too deep in the state space for the sampled symmetry check to notice it.
   @Test func unrequestedSymmetryHidesNoViolation() async throws {
     let outcome = try await prove("--model asymmetric")
     #expect(outcome.code == 12 && !outcome.output.contains("a complete search finds no violation"), "\(outcome)")
   }
 
-  /// Two acceptors intersect every majority of up to four acceptors.
+  /// With up to four acceptors, a quorum of two intersects every majority, so the bug needs five acceptors.
   @Test(.needs(.deep)) func paxosWithAFirstQuorumOfTwoBreaksWithFiveAcceptors() async throws {
     let outcome = try await Workspace().shell(
       """

@@ -1,8 +1,8 @@
 import TestSupport
 import Testing
 
-/// Logs, ranges, ghosts, protocols and messages in `prove --any-size`. A variant is false only from size 4 on, where
-/// formulas and code are not compared.
+/// Tests how `prove --any-size` handles logs, ranges, ghost fields, protocols and messages. The faulty variants fail
+/// only at size 4 and above, where the formulas are not cross-checked against the compiled code.
 @Suite(.timed, .serialized, .needs(.z3)) struct AnySizeLogTests {
   private static let source = #"""
     import DistCheck

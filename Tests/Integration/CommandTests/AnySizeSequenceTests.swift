@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Functions of sequences, faults and computed names in `prove --any-size`.
+/// Tests how `prove --any-size` handles sequence functions, faults and computed names.
 @Suite(.timed, .serialized, .needs(.z3)) struct AnySizeSequenceTests {
   private static let source = #"""
     import DistCheck

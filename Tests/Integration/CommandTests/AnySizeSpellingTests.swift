@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// A proof for all sizes either understands an operation of a bounded type, or refuses it by name.
+/// `prove --any-size` must either support each operation on a bounded type, or name it in an error message.
 @Suite(.timed, .serialized, .needs(.z3)) struct AnySizeSpellingTests {
   private static let facts: [String] = [
     "let a: Numbers = [1, 2, 1]; return a.count == 2 && a.contains(1) && !a.contains(0)",

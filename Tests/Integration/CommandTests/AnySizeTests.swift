@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `prove --any-size`. `Tests/Scripts/Comparisons/any-size` compares it with the search on random protocols.
+/// Tests `prove --any-size`. `Tests/Scripts/Comparisons/any-size` also compares it with a search on random protocols.
 @Suite(.timed, .serialized, .needs(.z3)) struct AnySizeTests {
   /// Each node votes once. One file has all variants, so that each size is compiled once.
   private static let source = """
@@ -90,7 +90,7 @@ import Testing
     return try await workspace.run("prove", "votes.swift", "--any-size", "-D", "variant=\(variant)", option)
   }
 
-  /// The second run has another hash order, and finds its builds in the cache.
+  /// The second run uses a different hash order and cached builds. Neither may change the proof.
   @Test func aProofIsTheSameInEveryRun() async throws {
     let workspace = try Workspace()
     try workspace.write("votes.swift", Self.source)
@@ -106,7 +106,7 @@ import Testing
     #expect(
       outcome.code == 0 && summary["conditions"].array == ["nodes ≥ 1"] && summary["fixed"].array == ["variant=0"],
       "\(outcome)")
-    // More sizes follow if Z3 has no quick answer.
+    // The command compares further sizes if Z3 is slow to answer, so only the first two are certain.
     #expect(summary["compared"].array.starts(with: ["nodes=1", "nodes=2"]) && summary["axioms"].array.count >= 3)
   }
 
@@ -148,7 +148,8 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains("Inductive(\"lemma 1\")"), "\(outcome)")
   }
 
-  /// It needs a lemma about pairs of messages, one about all quorums, and one that only keeps an action from failing.
+  /// This proof needs three lemmas: one about pairs of messages, one about all quorums, and one that only shows that an
+  /// action cannot fail.
   @Test func lemmasCanHaveTheFormsOfPapers() async throws {
     let workspace = try Workspace()
     try workspace.write(

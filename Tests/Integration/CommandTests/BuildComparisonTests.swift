@@ -123,7 +123,8 @@ import Testing
     #expect(outcome.errors.isEmpty)
   }
 
-  /// The unoptimised build waits before its first state. No other test has these constants, so they were never compared.
+  /// A hook blocks the unoptimised build, so the signal arrives during the comparison. No other test uses these
+  /// constants, so the comparison's result cannot be cached yet.
   @Test(.needs(.pgrep)) func interruptedInTheBackground() async throws {
     try await Self.compiled.value
     let workspace = try Workspace(in: Library.workspace)
@@ -177,7 +178,7 @@ import Testing
     ]
   }
 
-  /// A verdict needs the unoptimised build until the builds have been found to agree, and never after that.
+  /// The unoptimised build is needed only until the two builds have been found to agree.
   @Test func theUnoptimizedBuildIsNeededOnce() async throws {
     let workspace = try Workspace()
     let broken = try workspace.write("broken", "")

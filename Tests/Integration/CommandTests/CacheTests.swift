@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A specification is recompiled exactly when one of its inputs has changed. `BuildComparisonTests` covers the builds
-/// that searches are compared with.
+/// A specification is recompiled exactly when one of its inputs has changed. `BuildComparisonTests` covers the
+/// unoptimised builds that cross-check a search.
 @Suite(.timed) struct CacheTests {
   let workspace: Workspace
 
@@ -25,7 +25,7 @@ import Testing
     return [
       "PATH": "\(workspace.folder.appending(path: "bin").path):\(path)",
       "DISTCHECK_CACHE": workspace.folder.appending(path: "cache").path,
-      // A test copies the library that is next to the executable.
+      // Use the library next to the executable, because one of the tests copies it from there.
       "DISTCHECK_LIBRARY": nil,
     ]
   }
@@ -85,7 +85,8 @@ import Testing
     #expect(compilations == 2)
   }
 
-  /// Editing help text links a new executable from the same library and the same objects of `Driver`.
+  /// Relinking distcheck, say after editing its help text, keeps the cache valid if the library and the object files of
+  /// `DistCheckDriver` are unchanged.
   @Test(.needs(.linux)) func keyedByTheCodeThatCompiles() async throws {
     let copied = try await workspace.shell(
       """
@@ -110,7 +111,7 @@ import Testing
     try await checkCopy(after: "\(changeDriver) && touch build/distcheck")
     #expect(compilations == 2)
 
-    // The objects of an unfinished build say nothing about the executable.
+    // Object files that are newer than the executable come from an unfinished build, so they cannot identify it.
     try await checkCopy(after: "touch -d '1 hour ago' build/distcheck")
     #expect(compilations == 3)
   }

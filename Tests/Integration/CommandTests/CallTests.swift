@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Methods, handlers, stores and the control flow of programs. The random programs compare their counts.
+/// Tests methods, handlers, stores and control flow in roles. `RandomProgramTests` checks their state counts.
 @Suite(.timed, .serialized) struct CallTests {
   let workspace = try! Workspace()
 

@@ -12,7 +12,7 @@ import Testing
       "exec \"$distcheck\" " + arguments.map { "'\($0)'" }.joined(separator: " "))
   }
 
-  /// For each run, its quantities by name.
+  /// Returns the computed quantities of each run, keyed by name.
   private func quantities(_ arguments: String...) async throws -> [[String: JSON]] {
     try await run(arguments + ["chance.swift", "--json"]).output.split(separator: "\n").map { line in
       let all = try #require(JSON(parsing: String(line)))["quantities"].array
@@ -50,7 +50,7 @@ import Testing
     #expect(contains(try await quantities("--model", "slow", "--precision", "1e-9")[0]["goal"], 0.7, within: 1e-9))
   }
 
-  /// Requesting a strategy explicitly brings back the ordinary search.
+  /// Computing quantities must give the same counts as an ordinary search, which an explicit `--strategy` selects.
   @Test func oneExplorationCountsWhatASearchCounts() async throws {
     func counts(_ options: String...) async throws -> [[JSON]] {
       let shapes = "shape=loop,three,losses,stiff,cycle,stay,faulty"
@@ -140,7 +140,7 @@ import Testing
   }
 
   @Test func estimatesContainTheExactValues() async throws {
-    let options = ["--walks", "400", "--seed", "2"]  // one seed in a hundred misses a value
+    let options = ["--walks", "400", "--seed", "2"]  // about 1% of seeds give an interval that misses a value
     let steps = try await quantities("simulate", "-D", "p=1/4", options[0], options[1], options[2], options[3])[0]
     for (name, value, width) in [("time", 4, 1.5), ("goal", 1, 0.02), ("at 2", 0.875, 0.4), ("early", 1.75, 0.2)] {
       #expect(contains(steps[name], value, within: width), "\(name): \(steps[name] ?? .null)")
@@ -148,7 +148,7 @@ import Testing
     let timed = try await quantities("simulate", "-D", "shape=waiting", options[0], options[1], options[2], options[3])[
       0]
     #expect(contains(timed["time"], 1 / 6, within: 0.06) && contains(timed["cost"], -expm1(-0.6) / 6, within: 0.02))
-    // A quarter of the runs end in a cycle, where they would otherwise be cut off.
+    // A quarter of the walks end in a cycle. The simulation must recognise it, or the depth limit would cut them off.
     let cycling = try await quantities(
       "simulate", "-D", "shape=cycle", "--depth", "200", options[0], options[1], options[2], options[3])[0]
     #expect(contains(cycling["away"], 0.75, within: 0.16) && contains(cycling["cost"], 2, within: 0.01))

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--checkpoint` and `distcheck resume`: a search ends with the same numbers however often it was interrupted.
+/// Tests `--checkpoint` and `distcheck resume`. A search must give the same counts however often it is interrupted.
 @Suite(.timed) struct CheckpointTests {
   private let workspace: Workspace
 
@@ -16,7 +16,7 @@ import Testing
     try await workspace.search(arguments)
   }
 
-  /// Stops a search, with a checkpoint in the folder `saved`.
+  /// Runs a search until it times out, leaving a checkpoint in the folder `saved`.
   private func stop(_ search: String) async throws {
     let outcome = try await workspace.searchUntilTimeout("\(search) --checkpoint saved")
     try #require(outcome.code == 20 && isThere("saved/checkpoint"), "\(outcome.output)\(outcome.errors)")
@@ -43,7 +43,7 @@ import Testing
   @Test(.needs(.deep), arguments: searches)
   func interruptedAgainAndAgain(search: String) async throws {
     let whole = try #require(Numbers(try await run("../long.swift --json \(search)")))
-    // The first two rounds are certain to be stopped. How many more there are does not matter to the result.
+    // The first two runs always time out. The result must not depend on how many more runs are needed.
     try await stop("../long.swift \(search)")
     var outcome = try await workspace.searchUntilTimeout("resume saved --json --threads 3")
     #expect(outcome.code == 20)
@@ -125,7 +125,7 @@ import Testing
     #expect(workspace.names(in: "saved") == ["checkpoint"])
   }
 
-  /// With bounds, the numbers of the resumed search are those of an uninterrupted one.
+  /// A resumed search keeps its bounds, so it gives the same counts as an uninterrupted bounded search.
   @Test func boundsAreKept() async throws {
     let search = "../long.swift \(Long.narrow) --max-depth \(3 * Long.limit)"
     let whole = try #require(Numbers(try await run("\(search) --json")))
@@ -136,7 +136,7 @@ import Testing
     #expect(Numbers(resumed) == whole)
   }
 
-  /// A search that has left successors out at a bound must not be resumed as if it had not.
+  /// If a bound made the search skip some successors, resuming it must not report a complete search.
   @Test(arguments: [1, 2, 3, 100, 12_345])
   func stoppedInTheMidstOfAState(most: Int) async throws {
     let outcome = try await run("../long.swift --model narrow -D limit=24 --max-states \(most) --checkpoint saved")
@@ -179,7 +179,7 @@ import Testing
 
   // MARK: Killed
 
-  /// Both processes are killed at once, whatever they are doing.
+  /// Kills the command and its search process together, at a random point in the search.
   @Test(.needs(.tool("setsid")), arguments: ["", "--spill disk --memory 16M"])
   func killed(options: String) async throws {
     let isSpilling = options.contains("--spill")
@@ -289,7 +289,7 @@ import Testing
   @Test(.needs(.nightly)) func disk() async throws {
     try await stop("../long.swift --model narrow -D limit=45 --spill disk --memory 16M")
     let file = workspace.folder.appending(path: "disk/states")
-    // With its pauses, the search gets at most ten of its 181 levels further in a round.
+    // The pauses limit each run to at most ten of the search's 181 levels.
     while try Data(contentsOf: file).count < 1 << 16 {
       let outcome = try await workspace.search("resume saved --timeout 1s", environment: Hooks.pausing)
       try #require(outcome.code == 20)
@@ -345,7 +345,7 @@ import Testing
     #expect(!isThere("saved"))
   }
 
-  /// Root may write everywhere.
+  /// This test cannot run as root, because root ignores the folder's permissions.
   @Test(.needs(.notRoot)) func folderThatCannotBeWritten() async throws {
     try workspace.write("closed/.keep", "")
     let path = workspace.folder.appending(path: "closed").path

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Specifications of more than one file: `// distcheck: with FILE` and `--with FILE`.
+/// Tests specifications that span several files, using `// distcheck: with FILE` or `--with FILE`.
 @Suite(.timed) struct CompanionTests {
   let workspace = try! Workspace()
 

@@ -33,7 +33,7 @@ import Testing
     #expect(!outcome.errors.contains("contextual base"))
   }
 
-  /// The file is refused before the compiler runs. `SpecificationScanTests` has the files without a specification.
+  /// The file is refused before the compiler runs. `SpecificationScanTests` covers files that contain no specification.
   @Test func typeParameter() async throws {
     let reason =
       "A: the generic parameter \"T\" is not an integer; write \"let n: Int\" for a size, or remove the parameter "

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Bugs in the Swift compiler, and how distcheck reports them.
+/// Tests how distcheck works around bugs in the Swift compiler, and how it reports compiler crashes.
 @Suite(.timed) struct CompilerTests {
   let workspace = try! Workspace()
 
@@ -27,7 +27,7 @@ import Testing
     try await check(names, models: models, environment: Workspace.optimized)
   }
 
-  /// Fairness of several actions together, and of a part of an action. The optimiser plays no part in these.
+  /// Tests fairness for a group of actions, and for a subset of an action's steps. Neither needs an optimised build.
   @Test func fairnessIsCheckedRightly() async throws {
     try await check(["fairness-groups.swift", "fair-part.swift"], models: 2 + 8, environment: [:])
   }

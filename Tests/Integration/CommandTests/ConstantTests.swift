@@ -11,7 +11,7 @@ import Testing
   ])
   func constant(setting: String, distinct: Int, generated: Int) async throws {
     let outcome = try await Library.run(.constants, "-D", setting, "--json")
-    #expect(outcome.code == 0)  // the counts that are expected of the model are not compared
+    #expect(outcome.code == 0)  // with -D, the model's expected counts are not checked
     let report = try #require(try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
     #expect(report["model"] as? String == "small")
     #expect(report["distinctStates"] as? Int == distinct)
@@ -185,7 +185,8 @@ import Testing
 
     """
 
-  /// At size 2, there is no identity with index 2.
+  /// Changing a size keeps the model's constants. That fails if a constant no longer fits, such as
+  /// identity 2 at size 2.
   @Test func constantsAreKeptAtAnotherSize() async throws {
     let workspace = try Workspace()
     try workspace.write("carried.swift", Self.carried)

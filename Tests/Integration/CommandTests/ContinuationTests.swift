@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// `--continue`, and the jobs of `Examples/ci` that use it.
+/// Tests `--continue`, and the CI jobs in `Examples/ci` that use it.
 @Suite(.timed) struct ContinuationTests {
   private let workspace: Workspace
   private let search = "../long.swift \(Long.narrow) --continue --checkpoint saved --spill saved"

@@ -107,7 +107,7 @@ import Testing
     #expect(outcome.output.contains("action Up: it is not deterministic"))
   }
 
-  /// A `Set` of the standard library has the same order in every run.
+  /// A Swift `Set` must have the same iteration order in every run.
   @Test func hashingIsDeterministic() async throws {
     let source = Fixture.counter().replacing("s.n += 1", with: "s.n = [1: 1, 2: 2, 3: 3].keys.first! > 0 ? 3 : 3")
     try Library.workspace.write(

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Files that compile only with the declarations that the command adds.
+/// Tests files that compile only because the command adds declarations to them.
 @Suite(.timed) struct DialectCommandTests {
   private static let specification: String = """
     import DistCheck

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// A state with Swift's collections compiles with either import.
+/// A state that contains Swift collections compiles whether the file imports `DistCheck` or `DistCheckSwift`.
 @Suite(.timed) struct DialectTests {
   @Test(arguments: ["DistCheck", "DistCheckSwift"])
   func aStateMayHaveAnArray(module: String) async throws {

@@ -50,7 +50,7 @@ import Testing
       """
   }
 
-  /// Several tests look at this run.
+  /// The output of one `diff` run, which several tests share.
   private static let output = Task {
     let workspace = try Workspace()
     try workspace.write("old.swift", version(isNew: false))

@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--distributed` under a real launcher, with MPICH. `Tests/Scripts/Systems/cluster` adds other MPIs, networks and
-/// random kills.
+/// Tests `--distributed` with MPICH's real launcher. `Tests/Scripts/Systems/cluster` covers other MPI implementations,
+/// other networks and randomly killed processes.
 @Suite(.timed, .needs(.tool("mpirun.mpich", isMandatoryInCI: true))) struct DistributedTests {
   private let workspace: Workspace
 
@@ -104,7 +104,7 @@ import Testing
     }
   }
 
-  /// Only a large enough optimised search tries the transition cache.
+  /// The search is large and optimised, because a smaller one would not try to use the transition cache anyway.
   @Test func noRankUsesTables() async throws {
     try await Library.compiled.wait(for: .running)
     let outcome = try await shell(
@@ -219,7 +219,7 @@ import Testing
     #expect(try await shell("\"$distcheck\" doctor").output.contains(/✓ MPI +MPICH .*through a shim/))
   }
 
-  /// A rank that is suspended looks to the others like a machine that is gone, and the launcher does nothing about it.
+  /// To the other ranks, a suspended rank looks like a failed machine. The launcher does not react, so distcheck must.
   @Test func aSilentRankEndsTheSearch() async throws {
     let command = "\"$distcheck\" long.swift \(Long.narrow) --distributed"
     let outcome = try await shell(

@@ -2,12 +2,12 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck drive`, with real processes as drivers.
+/// Tests `distcheck drive` with real driver processes.
 @Suite(.timed, .needs(.python, .ps)) struct DriveTests {
   private let workspace: Workspace
   private let specification = Checkout.root.appending(path: "Examples/Logs/lock-server.swift").path
 
-  /// A correct lock. Its argument is a line of Python that runs before each reply.
+  /// Writes a driver that implements a correct lock. Its argument is a line of Python to run before each reply.
   init() throws {
     workspace = try Workspace()
     try workspace.write(
@@ -44,7 +44,7 @@ import Testing
     #expect(try await workspace.shell(wait).code == 0)
   }
 
-  /// Without a holder, 8 states have 36 transitions. With each of three holders, 4 states have 16.
+  /// There are 84 transitions: 36 from the 8 states with a free lock, and 16 from the 4 states of each of 3 holders.
   @Test(arguments: [1, 3]) func theTourTakesAllTransitions(drivers: Int) async throws {
     let (code, report) = try await drive("", "--walks 0 --drivers \(drivers)")
     #expect(code == 0 && report["transitions"] == 84 && report["transitionsTaken"] == 84, "\(report)")
@@ -220,7 +220,7 @@ import Testing
   }
 
   /// Generates a driver stub, and runs the command in the stub's first line. A stub's state never changes, so the first
-  /// step that changes something differs.
+  /// step that should change it is reported as a mismatch.
   private func runStub(_ language: String, _ file: String) async throws {
     let stub = try await workspace.run("drive", specification, "--stub", language).output
     try workspace.write(file, stub)

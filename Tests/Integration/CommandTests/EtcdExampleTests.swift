@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `Examples/Etcd`: the recorded logs of three etcd nodes fit the election, and changed logs do not. These tests need
-/// no etcd; `Tests/nightly etcd` runs a real cluster.
+/// Tests `Examples/Etcd`: the recorded logs of three etcd nodes match the election specification, and altered logs do
+/// not. These tests do not need etcd; `Tests/nightly etcd` runs a real cluster.
 @Suite(.timed, .serialized) struct EtcdExampleTests {
   private static let example = Checkout.root.appending(path: "Examples/Etcd").path
   private static let logs = ["n1.log", "n2.log", "n3.log"]
@@ -57,14 +57,14 @@ import Testing
 
   // In the recording, n1 is 7a32d137fe8e1fdd and n2 is 5a4e96d236282cf1.
 
-  /// n2 leads term 4.
+  /// n1 cannot become the leader in term 4, because n2 won that term.
   @Test func secondLeader() async throws {
     try await expectRejection(
       of: "raft.node: 7a32d137fe8e1fdd elected leader 5a4e96d236282cf1 at term 4",
       changedTo: "7a32d137fe8e1fdd became leader at term 4", action: "BecomeLeader(7a32d137fe8e1fdd)")
   }
 
-  /// n1 and n2 are both candidates in term 6, so n1 has voted for itself.
+  /// n1 cannot vote for n2 in term 6, because n1 is a candidate too and has voted for itself.
   @Test func secondVote() async throws {
     try await expectRejection(
       of: "rejected MsgVote from 5a4e96d236282cf1 [logterm: 5, index: 11] at term 6",
@@ -72,7 +72,7 @@ import Testing
       action: "Vote(7a32d137fe8e1fdd, 5a4e96d236282cf1)")
   }
 
-  /// n2 refuses its vote in term 3.
+  /// n1 cannot receive a vote from n2 in term 3, because n2 refused to vote for it.
   @Test func voteThatNobodyCast() async throws {
     try await expectRejection(
       of: "received MsgVoteResp rejection from 5a4e96d236282cf1 at term 3",
@@ -80,14 +80,14 @@ import Testing
       action: "ReceiveVote(7a32d137fe8e1fdd, 5a4e96d236282cf1)")
   }
 
-  /// n1 has only its own vote in term 3.
+  /// n1 cannot become the leader in term 3, because it has only its own vote.
   @Test func leaderWithoutMajority() async throws {
     try await expectRejection(
       of: "has received 1 MsgVoteResp votes and 1 vote rejections", changedTo: "became leader at term 3",
       action: "BecomeLeader(7a32d137fe8e1fdd)")
   }
 
-  /// n1 has led term 7.
+  /// n1 cannot go back to term 6, because it has already been the leader in term 7.
   @Test func termThatGoesBack() async throws {
     try await expectRejection(
       of: "became follower at term 8", changedTo: "became follower at term 6",

@@ -12,7 +12,8 @@ import Testing
     async throws
   {
     let workspace = try Workspace()
-    // These are the sizes of the unchanged log. A changed line can ask for others, and each would be compiled again.
+    // Use the sizes of the original log. Otherwise a changed line could imply different sizes, and
+    // force a recompilation.
     let outcome = try await workspace.shell(
       """
       cd '\(Self.root.path)' && python3 Tests/Oracles/etcd-mutations.py "$distcheck" Specs/etcd-raft.swift \

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The exit code for each verdict, expected or not.
+/// Tests the exit code for each verdict, both when the model expects that verdict and when it does not.
 @Suite(.timed) struct ExitCodeTests {
   @Test(arguments: [
     ("holds", 0, "  holds: holds\n"),

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// `--why-not` and `--explain-guards` name the conditions of the source.
+/// Tests that `--why-not` and `--explain-guards` quote the relevant conditions from the source code.
 @Suite(.timed, .serialized) struct ExplanationTests {
   fileprivate static let lock: String = """
     import DistCheck

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck explore`, `graph`, `watch`, `diff` and `doctor`.
+/// Tests the subcommands `explore`, `graph`, `watch`, `diff` and `doctor`.
 @Suite(.timed, .serialized) struct ExploreTests {
   private let workspace: Workspace
 
@@ -122,7 +122,7 @@ import Testing
   @Test func graph() async throws {
     let all = try await workspace.run("graph", "lock.swift")
     #expect(all.code == 0, "\(all.errors)")
-    // Each client thinks, waits or holds; both cannot hold.
+    // Each of two clients is thinking, waiting or holding the lock, but they cannot both hold it: 3 × 3 − 1 states.
     #expect(all.output.matches(of: /\n  s\d+ \[/).count == 8)
     let merged = try await workspace.run("graph", "lock.swift", "--by", "phase[0]")
     #expect(merged.output.matches(of: /phase\[0\]: (thinking|waiting|holding)\\n(\d) states/).count == 3)

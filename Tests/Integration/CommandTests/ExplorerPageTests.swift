@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// The explorer as a person uses it: a browser clicks, types and goes back, while the file is saved again.
+/// Tests the explorer in a real browser, which clicks, types and navigates back while the specification is edited.
 @Suite(.timed) struct ExplorerPageTests {
   /// A specification whose names look like HTML markup.
   private static let specification = """
@@ -87,7 +87,7 @@ import Testing
     try workspace.write("page.swift", Self.specification)
     try workspace.write("visit.py", Self.visitor)
 
-    // The explorer would compile the optimised program and its IR separately, to explain a guard.
+    // This run caches the optimised program and its IR in one compilation. The explorer would need two.
     let explained = try await workspace.run("page.swift", "--why-not", "Reset")
     try #require(explained.code == 0, "\(explained)")
 

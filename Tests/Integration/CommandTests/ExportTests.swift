@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The report files that a run exports.
+/// Tests the report files that a run can export.
 @Suite(.timed) struct ExportTests {
   /// A unique file name, because the fixture folder is shared with other tests.
   private let name = "export-\(UUID().uuidString)"

@@ -9,8 +9,8 @@ import Testing
 
     init() throws {
       workspace = try Workspace()
-      // The second model has 4⁸ states. Its property sleeps, so that the unoptimised build takes minutes for them.
-      // The sleep ends once the file "optimized" is there.
+      // The second model has 4⁸ states. Its property sleeps until the file "optimized" exists, so the unoptimised build
+      // would take minutes to search them.
       try workspace.write(
         "counters.swift",
         """
@@ -77,7 +77,8 @@ import Testing
       #expect(outcome.output.contains("counters.swift: interrupted during compilation"))
     }
 
-    /// The unoptimised build is still in the cache, and needs the library for its next comparison.
+    /// The cached unoptimised build depends on a shared library, and must still work if that library is
+    /// damaged or moved.
     @Test(.needs(.deep)) func sharedLibraryIsDamagedOrMoved() async throws {
       let outcome = try await workspace.shell(
         """

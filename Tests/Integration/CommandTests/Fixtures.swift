@@ -1,7 +1,7 @@
 import TestSupport
 
 extension Fixture {
-  /// Counts to three, and may stop there.
+  /// A specification that counts to three, and may stop there.
   static let counter = Fixture(name: "counter.swift", source: counter())
 
   /// - Parameters:
@@ -28,7 +28,7 @@ extension Fixture {
     """
   }
 
-  /// One model for each verdict and each way to meet an expectation, or not.
+  /// A specification with a model for each verdict, and for each way to meet or miss an expectation.
   static let verdicts = Fixture(
     name: "verdicts.swift",
     source: """
@@ -73,7 +73,7 @@ extension Fixture {
 
       """)
 
-  /// A constant of each type, and a size.
+  /// A specification with a size parameter and a constant of each supported type.
   static let constants = Fixture(
     name: "constants.swift",
     source: """

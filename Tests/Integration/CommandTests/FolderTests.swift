@@ -21,9 +21,9 @@ import Testing
     }
   }
 
-  /// Files that are compiled ahead keep their place in the output, and so do their errors.
+  /// Files may be compiled in advance, but their results and errors still appear in the original order.
   @Test func filesAheadKeepTheirOrder() async throws {
-    // Other tests compile the same source as counter.swift and main.swift.
+    // Other tests compile this source under the names counter.swift and main.swift, so those builds can be reused.
     let names = ["a", "counter", "invalid", "main"].map { "specs/\($0).swift" }
     for name in names { try workspace.write(name, Fixture.counter()) }
     try workspace.write(names[2], Fixture.counter().replacing("s.n += 1", with: "s.m += 1"))
@@ -66,7 +66,7 @@ import Testing
     try workspace.write(path, Fixture.counter(mayStop: "false"))
     let found = try await workspace.run(path)
     #expect(found.code == 11)
-    // The line that is printed for replaying is one that a shell understands.
+    // The printed replay command must work when it is pasted into a shell.
     let replay = try #require(found.output.firstMatch(of: /replay: distcheck (.*)\n/)).output.1
     let replayed = try await workspace.shell("exec \"$distcheck\" \(replay)")
     #expect(replayed.code == 0)

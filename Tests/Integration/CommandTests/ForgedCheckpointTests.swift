@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Checkpoints with valid checksums but wrong numbers, and checkpoints that another user could have written.
+/// Tests checkpoints with valid checksums but wrong numbers, and checkpoints that another user could have written.
 @Suite(.timed) struct ForgedCheckpointTests {
   private let workspace: Workspace
 
@@ -13,7 +13,7 @@ import Testing
 
   private var file: URL { workspace.folder.appending(path: "saved/checkpoint") }
 
-  /// The two checksums at the end of a checkpoint, computed as its documentation says.
+  /// Appends the two checksums that end a checkpoint, computed from the documented format.
   private func sealed(_ body: [UInt64]) -> Data {
     var first: UInt64 = 0
     var second: UInt64 = 0x6A09_E667_F3BC_C908
@@ -76,7 +76,7 @@ import Testing
       } else if place >= head, [0, 20, 75].contains(outcome.code) {
         continue
       } else if let numbers = Numbers(outcome) {
-        // A forged tally cannot be detected from the other numbers.
+        // Some counts, such as action coverage, cannot be cross-checked, so forging them goes undetected.
         #expect(
           numbers.ignoringTallies() == whole.ignoringTallies(),
           "word \(place) of \(body.count): \(body[place]) became \(forged[place])")

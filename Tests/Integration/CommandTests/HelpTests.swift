@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--help`, `help TOPIC` and `--version`.
+/// Tests `--help`, `help TOPIC` and `--version`.
 @Suite(.timed) struct HelpTests {
   private let workspace: Workspace
 

@@ -49,8 +49,8 @@ import Testing
       try await history("other.ndjson --object revisions.swift --model linearizable --function erase=delete").code == 0)
   }
 
-  /// Each key has its own object. Code that traps, never returns or breaks its contract ends the
-  /// command, which names the operation.
+  /// Each key has its own object. If the object's code traps, hangs or breaks its contract, the command stops
+  /// and names the operation.
   @Test func keysAndFailures() async throws {
     try workspace.write(
       "counter.swift",

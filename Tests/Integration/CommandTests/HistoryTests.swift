@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The exit codes and messages of `distcheck history`. The readers and models have their own tests.
+/// Tests the exit codes and messages of `distcheck history`. The readers and models have their own tests.
 @Suite(.timed) struct HistoryTests {
   private static let root = Checkout.root
   private static let examples = root.appending(path: "Examples/Histories")
@@ -69,7 +69,7 @@ import Testing
     #expect(picture.hasPrefix("<svg ") && picture.hasSuffix("</svg>\n"))
   }
 
-  /// Without the limit, the reading would never end.
+  /// The input is infinite, so the command ends only if `--timeout` also applies while it is reading.
   @Test func readingHearsTheTimeLimit() async throws {
     let outcome = try await workspace.shell("yes '' | \"$distcheck\" history - --timeout 1")
     #expect(outcome.code == 20 && outcome.output.contains("reading was stopped at line"), "\(outcome.output)")
@@ -97,7 +97,7 @@ import Testing
     #expect(outcome.output.ranges(of: "Violates linearizability").count == 1)
   }
 
-  /// Recorded histories whose verdicts come from other sources.
+  /// Checks recorded histories against verdicts from independent sources.
   @Test(.needs(.shared("histories/verdicts.tsv"), .nightly)) func sharedHistories() async throws {
     let folder = Self.root.appending(path: "../shared/histories")
     let table = try String(contentsOf: folder.appending(path: "verdicts.tsv"), encoding: .utf8)

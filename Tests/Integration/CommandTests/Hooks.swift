@@ -5,12 +5,12 @@ import TestSupport
 ///
 /// A fixture includes `source` and calls its functions. They do nothing unless the environment asks for it.
 enum Hooks {
-  /// The search sleeps for 100 ms in each level, so it outlasts a short `--timeout`.
+  /// An environment that makes the search sleep for 100 ms in each level, so that it outlasts a short `--timeout`.
   static let pausing: [String: String?] = ["TEST_PAUSES": "1"]
-  /// In its last state the search makes the folder `waits`, and waits for the file `go`.
+  /// An environment that makes the search create the folder `waits` in its last state, and then wait for the file `go`.
   static let waiting: [String: String?] = ["TEST_WAITS": "1"]
 
-  /// The search makes the folder `begun` when it has taken that many steps.
+  /// An environment that makes the search create the folder `begun` after the given number of steps.
   static func announcing(after steps: Int = 5000) -> [String: String?] { ["TEST_ANNOUNCES": "\(steps)"] }
 
   /// A shell command that waits for a condition, and fails if the command in the background ends first.
@@ -68,8 +68,8 @@ extension Workspace {
       """, environment: Hooks.announcing(after: steps))
   }
 
-  /// Runs `distcheck`, and kills all its processes at once, soon after the search has taken that many steps or has begun to
-  /// wait. The search may end before that. Its output goes to the files `out` and `errors`.
+  /// Runs `distcheck`, and kills all its processes at once, soon after the search has taken `steps` steps or has begun
+  /// to wait. The search may end before that. Its output goes to the files `out` and `errors`.
   func killSearch(_ arguments: String, afterSteps steps: Int, environment: [String: String?]) async throws {
     // The pipe closes only when the last process has exited and released the folder's lock.
     _ = try await shell(

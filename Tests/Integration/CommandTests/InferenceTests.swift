@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Invariants that `distcheck prove` finds by itself. `Benchmarks/inference` tries all protocols of `Benchmarks/proofs`.
+/// Tests invariant inference in `distcheck prove`. `Benchmarks/inference` runs it on all of `Benchmarks/proofs`.
 @Suite(.timed, .needs(.z3)) struct InferenceTests {
   private static let folder = Checkout.root.appending(path: "Benchmarks/proofs")
 

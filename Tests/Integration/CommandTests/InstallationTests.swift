@@ -2,13 +2,13 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The tools and files that the command needs, and its support for shells and editors.
-/// `Tests/Scripts/Systems/installed` tries whole installed copies.
+/// Tests how the command finds the tools and files that it needs, and its support for shells and editors.
+/// `Tests/Scripts/Systems/installed` tests complete installations.
 @Suite(.timed) struct InstallationTests {
   private let workspace = try! Workspace()
   private let built = Executable.folder.path
 
-  /// A build folder of unknown layout has only the products.
+  /// If a build folder has an unknown layout, the library archive and the module files must be enough to compile with.
   @Test func theArchiveAndTheModulesAreEnough() async throws {
     try workspace.write("counter.swift", Fixture.counter.source)
     _ = try await workspace.shell("mkdir library; ln -s '\(Executable.modules.path)'/DistCheck*.swiftmodule library")

@@ -13,7 +13,7 @@ import Testing
     }
   }
 
-  /// Keys in the order in which they are written.
+  /// Returns the keys of a JSON object in the order in which they appear in the text.
   private func keys(_ text: String) -> [String] {
     var depth = 0
     var keys: [String] = []
@@ -103,7 +103,7 @@ import Testing
     #expect(outcome.errors == "distcheck: \((report["error"] as? Object)?["message"] as? String ?? "")\n")
   }
 
-  /// Each combination of a sweep that fails has its object, and its row in the table.
+  /// In a parameter sweep, a combination that fails still gets a JSON object and a row in the table.
   @Test func sweep() async throws {
     let workspace = try Workspace()
     try workspace.write("refused.swift", Self.refused)

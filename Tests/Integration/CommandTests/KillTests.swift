@@ -59,7 +59,7 @@ import Testing
       // A kill can leave the spill files behind after the finished checkpoint has been removed.
       if !resumes { try? FileManager.default.removeItem(at: workspace.folder.appending(path: "disk")) }
       if kills < Self.kills {
-        // Every other round waits in the last state, so some are certain to be killed. A small search pauses, so that
+        // Every second run waits in the last state, so some are certain to be killed. A small search pauses, so that
         // checkpoints become due.
         let waiting = (kills + ends) % 2 == 0 ? Hooks.waiting : [:]
         try await workspace.killSearch(

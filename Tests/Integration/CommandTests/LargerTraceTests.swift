@@ -32,7 +32,8 @@ import Testing
       "--config '\(folder)/conf.\(managers)RM.ndjson' '\(folder)/trace.ndjson.\(name)'", environment: environment)
   }
 
-  /// The first line shows the initial values. In line 31 the TM commits, though three RMs have not prepared.
+  /// The first line shows the initial values. In line 31 the transaction manager commits, although three resource
+  /// managers have not prepared.
   @Test(.needs(.shared("traces/larger/two-phase-commit"))) func earlyCommitIsRejected() async throws {
     let outcome = try await verifyCommit("BUG-16RM.VEA", managers: 16)
     #expect(outcome.code == 12, "\(outcome.output)\(outcome.errors)")
@@ -57,7 +58,7 @@ import Testing
 
   // MARK: The store
 
-  /// The configuration names one value twice.
+  /// Validates a log of the key-value store. Note that the configuration file lists one of its values twice.
   private func verifyStore(_ name: String, environment: [String: String?] = [:]) async throws -> Outcome {
     try await verify(
       "key-value-store", "key-value-store-java",
@@ -99,7 +100,8 @@ import Testing
     let changes: [(number: Int, old: String, new: String)] = [
       // These lines also tell the mapping who the initial voters are, and how long a log gets.
       (5, "\"log\":5", "\"log\":6"), (9, "\"4\",\"5\"]}", "\"4\",\"6\"]}"),
-      // The leader sends a newer commit index; a server that has joined applies an old change; the last one starts.
+      // In these three lines, the leader sends a newer commit index, a new server applies an old configuration change,
+      // and the last server starts.
       (1815, "\"index\":44", "\"index\":43"), (3411, "\"newconf\":[\"2\",", "\"newconf\":[\"1\","),
       (4883, "\"term\":0", "\"term\":1"),
     ]
@@ -114,7 +116,7 @@ import Testing
     }
   }
 
-  /// The mapping cannot look ahead for the initial voters here.
+  /// When the log comes from standard input, the mapping cannot look ahead to find the initial voters.
   @Test(.needs(.shared("traces/larger/etcd-raft/example.ndjson"), .nightly)) func raftFromStandardInput() async throws {
     let outcome = try await verifyRaft("< '\(Self.example)'")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")

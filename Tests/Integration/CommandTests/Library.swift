@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-/// The specifications that many tests run, in one folder outside the checkout, each compiled once.
+/// The specifications that many tests share. They live in one folder outside the checkout, and are compiled only once.
 enum Library {
   static let workspace: Workspace = {
     do {
@@ -32,7 +32,7 @@ enum Library {
       environment: fixture.environment + environment)
   }
 
-  /// Runs a line of arguments in the folder, once the fixture that it names is compiled.
+  /// Waits until the fixture is compiled, and then runs the command with these arguments in the shared folder.
   static func run(_ arguments: String, on fixture: Fixture) async throws -> Outcome {
     try await compiled.wait(for: fixture)
     return try await workspace.shell("exec \"$distcheck\" \(arguments)", environment: fixture.environment)
@@ -40,13 +40,13 @@ enum Library {
 
   private static func compile(_ fixture: Fixture) async throws {
     if fixture.needsIR {
-      // This command is refused, but only after one compilation has yielded both the optimised program and its IR. A
-      // search would keep only the program.
+      // This command fails on purpose, but it first caches both the optimised program and its IR in one compilation. A
+      // search would cache only the program.
       _ = try await workspace.run("prove", fixture.name, "--property", "no such property")
       return
     }
 
-    // Otherwise each check that fails early would begin the unoptimised build for a comparison, and give it up.
+    // Cache the unoptimised build too. Otherwise every check that fails early would start that build and abandon it.
     for environment in Set([fixture.environment, [:]]) {
       _ = try await workspace.run("--list", fixture.name, environment: environment)
     }
@@ -70,7 +70,7 @@ enum Library {
 struct Fixture {
   var name: String
   var source: String
-  /// What `Library.run` adds to the environment.
+  /// The environment variables that `Library.run` sets for this fixture.
   var environment: [String: String?] = [:]
   /// Whether its tests translate it to formulas, as `prove`, `--reduce` and `--why-not` do.
   var needsIR: Bool = false

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The output and exit codes of the real executable for temporal properties.
+/// Tests the command's output and exit codes for temporal properties.
 @Suite(.timed) struct LivenessTests {
   @Test func verdicts() async throws {
     let outcome = try await Library.run(.lock, "--verbose")
@@ -110,7 +110,7 @@ import Testing
     #expect((properties[1]["temporal"] as? [String: Any])?["needs"] as? [String] == ["weak fairness of Release"])
   }
 
-  /// An expectation that is not met.
+  /// An unexpected violation of a temporal property gives exit code 13.
   @Test func unexpected() async throws {
     let outcome = try await Library.run(.lockVariants, "--model", "overtaken")
     #expect(outcome.code == 13)
@@ -226,8 +226,8 @@ import Testing
     #expect(outcome.output.contains("Grant("))
   }
 
-  /// A fairness group combines the instances of one process, wherever each action has that process among its
-  /// parameters.
+  /// A fairness group combines the action instances of one process, whichever parameter of each
+  /// action names the process.
   @Test func groupsOfProcesses() async throws {
     let workspace = try Workspace()
     let source = """

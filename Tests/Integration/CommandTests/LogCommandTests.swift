@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck log`, and `distcheck verify` of what it has written.
+/// Tests `distcheck log`, and runs `distcheck verify` on the logs that it generates.
 @Suite(.timed, .serialized) struct LogCommandTests {
   private static let root = Checkout.root
 
@@ -40,7 +40,7 @@ import Testing
         "\"$distcheck\" log '\(specification)' \(choice) --length 15 --seed \(seed) --mutate | tee log.ndjson | head -1"
       )
       #expect(log.code == 0, "\(log.errors)")
-      guard log.output.contains("\"mutation\"") else { continue }  // it is too short
+      guard log.output.contains("\"mutation\"") else { continue }  // the log is too short to mutate
       let isAllowed = log.output.contains("\"allowed\":true")
       #expect(isAllowed || log.output.contains("\"allowed\":false"))
       let outcome = try await shell("\"$distcheck\" verify '\(specification)' \(choice) --strategy depth log.ndjson")
@@ -48,7 +48,7 @@ import Testing
     }
   }
 
-  /// The tour takes every transition of a small model, as many as the search generates.
+  /// The tour covers every transition of a small model, so it has as many distinct transitions as a search generates.
   @Test func tour() async throws {
     let specification = Self.specification("two-phase-commit")
     let tour = try await shell("\"$distcheck\" log '\(specification)' --model three --tour")

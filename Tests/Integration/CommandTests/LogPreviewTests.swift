@@ -9,7 +9,7 @@ import Testing
     --log '\(Checkout.root.path)/Examples/Logs/lock-server-python.swift'
     """
 
-  /// The log has no end, so only a refusal ends the command.
+  /// The log is infinite, so the command ends only if it rejects the log for having too many names.
   @Test func tooManyNames() async throws {
     let outcome = try await workspace.shell(
       #"awk 'BEGIN { for (;;) print "{\"event\": \"Grant\", \"client\": \"c" n++ "\"}" }' | \#(verify)"#)

@@ -1,12 +1,11 @@
 import TestSupport
 
 extension Fixture {
-  /// Searches of any size, whose numbers can be computed by hand: each node counts to a limit, and falls back to
-  /// zero from there. A state of `Narrow` has one word, one of `Wide` several.
+  /// Specifications of adjustable size, whose counts can be computed by hand. Each node counts up to a limit, and then
+  /// resets to zero. A state of `Narrow` fits in one word, and a state of `Wide` needs several. Both use `Hooks`.
   ///
-  /// With n nodes and the limit m there are (m+1)^n states. An instance of `Up` is taken in m of m+1 states, one of
-  /// `Back` in the others, so n·(m+1)^n transitions and one initial state are generated; the longest shortest path has
-  /// n·m+1 states. The specifications have `Hooks`.
+  /// With n nodes and limit m, there are (m+1)^n states. Each node can take exactly one of `Up` and `Back` in every
+  /// state, so a search generates n·(m+1)^n successors and one initial state. The depth is n·m+1.
   static let long = Fixture(
     name: "long.swift",
     source: "import DistCheck\n" + Hooks.source
@@ -64,11 +63,11 @@ extension Fixture {
   }
 }
 
-/// The size at which tests search `Fixture.long`, with four nodes, and the numbers that follow from it.
+/// The size at which tests search `Fixture.long` with four nodes, and the counts expected at that size.
 enum Long {
   static let limit = Scale.size(6, nightly: 32)
   static let narrow = "--model narrow -D limit=\(limit)"
-  /// The invariant is false from about two thirds of the depth on.
+  /// The arguments for a search that finds a violation at about two thirds of the full depth.
   static let wrong = "--model 'narrow wrong' -D limit=\(limit) -D wrong=\(limit * 5 / 2)"
 
   static let states = (limit + 1) * (limit + 1) * (limit + 1) * (limit + 1)

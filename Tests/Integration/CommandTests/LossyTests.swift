@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The output and exit codes of `--lossy`.
+/// Tests the output and exit codes of `--lossy`.
 @Suite(.timed) struct LossyTests {
   @Test func neverHolds() async throws {
     let outcome = try await Library.run(.verdicts, "--model", "holds", "--lossy", "bits=32")
@@ -33,7 +33,7 @@ import Testing
     #expect(roomy.code == 20)
   }
 
-  /// The array is too small for so many states.
+  /// The bit array is far too small for this model, so the report must warn that states were probably missed.
   @Test func manyOmissions() async throws {
     let outcome = try await Library.run(.constants, "--model", "small", "--lossy", "bitstate=8", "--threads", "1")
     #expect(outcome.code == 20)
@@ -126,7 +126,7 @@ import Testing
     #expect(full.errors.isEmpty)
   }
 
-  /// Nothing is left in the folder.
+  /// The temporary log of a lossy search leaves no file behind.
   @Test func logHasNoName() async throws {
     let folder = Library.workspace.folder.appending(path: "log")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)

@@ -37,7 +37,7 @@ import Testing
     #expect(try #require(report["peakMemoryBytes"] as? Int) < (16 + 40) << 20)
   }
 
-  /// 46^4 states of four bytes are more than 16 MB.
+  /// 46^4 states of four bytes each do not fit in 16 MB, so the search has to spill to disk.
   @Test(.needs(.nightly)) func goesOnOnDisk() async throws {
     let whole = try #require(Numbers(try await run("--model narrow -D limit=45 --json")))
     let outcome = try await run("--model narrow -D limit=45 --memory 16M --spill disk --json")
@@ -56,7 +56,8 @@ import Testing
     #expect(workspace.names(in: "disk") == [])
   }
 
-  /// States of a few bits take half a word in a table that is at least three fifths full.
+  /// A small state takes four bytes, and the hash table is at least 60% full, so each state costs
+  /// less than seven bytes.
   @Test(.needs(.nightly)) func smallStatesAndContention() async throws {
     let report = try #require(try await run("--model narrow -D limit=30 --threads 2 --json").report)
     let states: Int = 31 * 31 * 31 * 31
@@ -126,7 +127,7 @@ import Testing
   /// A file size limit simulates a full disk.
   @Test(.needs(.deep)) func diskIsFull() async throws {
     try workspace.write("disk/.keep", "")
-    // The limit would stop the linker, too, so the optimised build is made before.
+    // Compile first, because the file size limit would also stop the linker.
     try #require(try await workspace.run("../long.swift", "--list", environment: Workspace.optimized).code == 0)
     let outcome = try await workspace.shell(
       "ulimit -f 4096; exec \"$distcheck\" ../long.swift --model narrow -D limit=45 --memory 16M --spill disk",
@@ -162,7 +163,7 @@ import Testing
     #expect(!workspace.names(in: "other").contains("checkpoint"))
   }
 
-  /// `OptionTests` has the other ways to write an amount.
+  /// `OptionTests` covers the other ways to write a memory limit.
   @Test func theSmallestAmountIsEnoughForASmallModel() async throws {
     let outcome = try await run("--model narrow -D limit=2 --memory 16M", environment: [:])
     #expect(outcome.code == 0)

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck mutate` lists the changes that no property notices.
+/// Tests `distcheck mutate`, which lists the changes to a specification that no property detects.
 @Suite(.timed, .serialized) struct MutationTests {
   /// - Parameter property: The body of the invariant.
   private static func counter(_ property: String = "s.n <= 3", expectation: String = ".holds") -> String {
@@ -44,7 +44,7 @@ import Testing
     return outcome
   }
 
-  /// Several tests look at this run.
+  /// One run with the default options, which several tests share.
   private static let plain = Task { try await run(counter()) }
 
   @Test func showsWhatNoPropertyNotices() async throws {
@@ -92,7 +92,8 @@ import Testing
     #expect(outcome.code == 0 && !outcome.output.contains("\"in\":\"isLate\""), "\(outcome.output)")
   }
 
-  /// Both actions do the same. The compiler refuses 256 as a `UInt8`, and `next` has to keep its assignment.
+  /// "Named" and "Short" differ only in their parameter syntax. "Vote" invites mutants that would not compile: 256 is
+  /// not a `UInt8`, and `next` must be assigned.
   @Test func shorthandParametersGetTheSameMutants() async throws {
     let outcome = try await Self.run(
       """
@@ -131,7 +132,7 @@ import Testing
     #expect(report["notCompiled"] as? Int == 1)
   }
 
-  /// The property never returns, so no machine finishes the unchanged model in time.
+  /// The property never returns, so even the unmutated model times out, however fast the machine is.
   @Test func stopsInTime() async throws {
     let outcome = try await Self.run(Self.counter("!sequence(first: true) { $0 }.contains(false)"), "--timeout 1ms")
     #expect(outcome.code == 20)

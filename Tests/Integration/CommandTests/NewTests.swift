@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck new`.
+/// Tests `distcheck new`.
 @Suite(.timed) struct NewTests {
   let workspace = try! Workspace()
 
@@ -14,7 +14,7 @@ import Testing
     let source = try workspace.contents(of: "leader-lease.swift")
     #expect(source.contains("struct LeaderLease<let clients: Int>: Specification {"))
 
-    // The smoke tests compile the template under this name.
+    // The smoke tests compile the template under the same name, so their cached build can be reused.
     #expect(try await workspace.run("new", "lock").code == 0)
     let checked = try await workspace.run("lock.swift", "--verbose")
     #expect(checked.code == 0)
@@ -43,7 +43,7 @@ import Testing
       workspace.names() == [
         "compile_flags.txt", "consensus.swift", "mine.swift", "second.swift", "sub", "voting.swift",
       ])
-    // The models of the original are in a file of their own.
+    // The original declares its models in a separate file, and the copy must still have them.
     #expect(try await workspace.run("mine.swift", "--list").output.contains("three ballots"))
     let original = try String(contentsOf: Checkout.root.appending(path: "Specs/paxos.swift"), encoding: .utf8)
     let copy = try workspace.contents(of: "mine.swift")
@@ -70,7 +70,7 @@ import Testing
     #expect(try workspace.contents(of: "lease.swift") == "mine\n")
   }
 
-  /// Invalid names, and names that would shadow existing ones.
+  /// Invalid names are refused, and so are names that would shadow existing declarations.
   @Test(arguments: ["", "/", ".", "folder/", "int", "Specification", "state", "self", "1abc"])
   func names(name: String) async throws {
     let outcome = try await workspace.run("new", "--", name)

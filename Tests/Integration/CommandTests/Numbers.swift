@@ -55,6 +55,6 @@ struct Numbers: Equatable {
 }
 
 extension Outcome {
-  /// The report, where `--json` has printed one.
+  /// The parsed `--json` report, or nil if the output is not a JSON object.
   var report: [String: Any]? { try? JSONSerialization.jsonObject(with: Data(output.utf8)) as? [String: Any] }
 }

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The commands that read or write states, with a state of ordinary Swift values.
+/// Tests the commands that read or write states on a specification whose state holds ordinary Swift values.
 @Suite(.timed, .needs(.python)) struct OrdinaryValueCommandTests {
   private static let specification: String = """
     import DistCheckSwift

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Machines that are set up differently: with a version manager, without a home folder, or with an unusual `TMPDIR`.
+/// Tests unusual machine setups: a Swift version manager, no home folder, or an unusual `TMPDIR`.
 @Suite(.timed, .needs(.linux)) struct OtherMachineTests {
   private let workspace: Workspace
 
@@ -15,8 +15,8 @@ import Testing
 
   // MARK: Version managers
 
-  /// Installs a `swiftc` that, like swiftly's, stays in place. Its programs load the runtime from the folder that the
-  /// file `chosen` names. It counts its runs in the file `runs`.
+  /// Installs a `swiftc` proxy like swiftly's, whose path is the same for every toolchain. The programs that it builds
+  /// load their runtime from the folder named in the file `chosen`. The proxy logs each invocation to the file `runs`.
   private func installVersionManager() async throws {
     let real = try await workspace.shell(#"printf %s "$(dirname "$(realpath "$(command -v swiftc)")")""#).output
     try workspace.write(
@@ -77,7 +77,7 @@ import Testing
     let first = try await workspace.run("counter.swift", "--no-self-check", environment: environment)
     #expect(first.code == 0 && first.errors.isEmpty, "\(first)")
 
-    // A program that is compiled again is a new file, with another inode.
+    // Recompiling a program would create a new file with a different inode.
     let programs = try await workspace.shell("ls -i cache/*/program")
     try #require(programs.code == 0)
     let second = try await workspace.run("counter.swift", "--no-self-check", environment: environment)

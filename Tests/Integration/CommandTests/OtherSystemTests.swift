@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Preloaded libraries simulate other systems.
+/// Tests the command on other kinds of system, which preloaded libraries simulate.
 @Suite(.timed, .needs(.tool("clang", isMandatoryInCI: true), .file("/proc/self/cgroup"))) struct OtherSystemTests {
   private let workspace = try! Workspace()
 

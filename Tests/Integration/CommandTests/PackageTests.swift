@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Specifications that import modules of the package around them.
+/// Tests specifications that import modules from their enclosing Swift package.
 @Suite(.timed) struct PackageTests {
   /// The target `DistCheck` stands in for the library. It does not compile, so a test fails if the command builds it.
   private static let files: [String: String] = [

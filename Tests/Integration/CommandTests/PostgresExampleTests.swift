@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `Examples/Postgres`: each recording satisfies the model of its isolation level, and violates the next stronger one.
-/// These tests need no PostgreSQL; `Tests/nightly postgres` runs a real server.
+/// Tests `Examples/Postgres`: each recording satisfies the consistency model of its isolation level, and violates the
+/// next stronger model. These tests do not need PostgreSQL; `Tests/nightly postgres` runs a real server.
 @Suite(.timed) struct PostgresExampleTests {
   private static let recordings = Checkout.root.appending(path: "Examples/Postgres/recordings").path
 

@@ -12,7 +12,7 @@ enum ProofSources {
     return parts.joined(separator: "\n\n")
   }
 
-  /// A lock with tickets, which has more states than any search could explore.
+  /// A ticket lock with more states than any search could explore.
   static let tickets: String = """
     import DistCheck
 
@@ -105,7 +105,7 @@ enum ProofSources {
     }
     """
 
-  /// Only the last of its initial states leads to a violation.
+  /// A specification in which only the last initial state leads to a violation.
   static let late: String = """
     struct Late: Specification {
       enum Kind {}
@@ -155,7 +155,7 @@ enum ProofSources {
     """
   }
 
-  /// One step takes two elements from a queue.
+  /// A specification that dequeues two elements in one step.
   static let twice: String = """
     struct Twice: Specification {
       enum Kind {}

@@ -1,10 +1,12 @@
 import TestSupport
 import Testing
 
-/// Which runs and properties a proof covers: a ghost never restricts a run, and the report names what is left out.
+/// Tests which runs and properties a proof covers. A ghost field must never rule out a run, and the report must list
+/// everything that the proof leaves out.
 @Suite(.timed, .serialized, .needs(.z3)) struct ProofScopeTests {
-  /// In the variants 1 to 7 and 11 nothing limits who is admitted, so four nodes violate "at most three". The fourth admission
-  /// overflows a ghost, in a different way in each variant. All variants share one file, to save compilations.
+  /// In variants 1 to 7 and 11, nothing limits who is admitted, so four nodes violate "at most three". The fourth
+  /// admission overflows a ghost, in a different way in each variant. All variants share one file, to save
+  /// compilations.
   private static let source = #"""
     import DistCheck
     struct Seats<let nodes: Int>: Specification {
@@ -123,7 +125,8 @@ import Testing
     #expect(outcome.code == 12 && outcome.output.contains("a run violates \"at most three\""), "\(outcome)")
   }
 
-  /// At one size, `writes` can overflow. That must not spoil `arrivals`, which the same step changes.
+  /// In a proof for one size, the ghost field `writes` can overflow. The proof must still track `arrivals` exactly,
+  /// although the same step changes both.
   @Test(arguments: ["--any-size", "--bound=1"]) func aGhostThatCannotOverflowIsExact(option: String) async throws {
     let outcome = try await prove(variant: 0, option)
     #expect(outcome.code == 0 && outcome.output.contains("proves \"at most three\", \"all arrive\""), "\(outcome)")

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Proofs, with the real solver. Each file costs an optimised compilation, so add new models to `Fixture.proofs`.
+/// Tests `prove` with the real solver. Each file costs an optimised build, so add new models to `Fixture.proofs`.
 @Suite(.timed) struct ProveTests {
   private static let specifications = Checkout.root.appending(path: "Specs").path
 
@@ -143,7 +143,7 @@ import Testing
     #expect(outcome.errors.contains("\(part) cannot be translated into a formula: a network's transport differs"))
   }
 
-  /// Z3 installs its own SIGINT handler while it solves a query.
+  /// Ctrl-C must stop a proof, even though Z3 installs its own SIGINT handler while it solves a query.
   @Test(.needs(.z3, .pgrep, .file("/proc/self/maps"), .nightly)) func controlCEndsAProof() async throws {
     let workspace = try Workspace()
     // Waits until Z3 is loaded and has used five CPU-seconds. Then it signals both processes, as a terminal would.
@@ -161,7 +161,8 @@ import Testing
     #expect((outcome.output + outcome.errors).contains("interrupted"), "\(outcome.output)\(outcome.errors)")
   }
 
-  /// All that is known about the second element's index is that it is one less than a count.
+  /// Dequeuing twice must be translatable, although the translator only knows that the second index is a
+  /// count minus one.
   @Test func indicesBelowACount() async throws {
     let outcome = try await prove("--model twice --self-check 2000 --json")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")

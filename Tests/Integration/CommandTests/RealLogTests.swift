@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck verify` on several files, on pipes, and on incomplete mappings and logs.
+/// Tests `distcheck verify` on multiple files, on pipes, and on incomplete mappings and logs.
 @Suite(.timed) struct RealLogTests {
   private let workspace: Workspace
 
@@ -112,7 +112,8 @@ import Testing
     }
   }
 
-  /// The other process is stuck first, but only because it waits for the lock.
+  /// Process b gets stuck first, but only because it is waiting for the lock. The report must blame
+  /// the wrong line in a.
   @Test func theLineToBlame() async throws {
     try write("a", ["Take a t=1", "Give c t=3.2", "Take a t=9", "Give a t=10"])
     try write("b", ["Take b t=3", "Give b t=5"])
@@ -238,7 +239,7 @@ import Testing
 
   // MARK: Input sources
 
-  /// `sizes` reads all of the log before it is verified.
+  /// The mapping's `sizes` reads the whole log before validation starts. That must also work if the log is a pipe.
   @Test(arguments: [
     ("", "log"), ("", "< log"), ("gzip -c log | ", "-"), ("", "<(cat log)"), ("mkfifo p; cat log > p & ", "p"),
     ("", "/dev/stdin < log"), ("cat log | ", "- <(echo event=Open node=c)"),
@@ -264,7 +265,7 @@ import Testing
     #expect(try await verify("app.log* --separate").output.contains("order: 3 processes"))
   }
 
-  /// The second file continues a line or a table of the first. It ends with a second "Take".
+  /// The log is rotated in the middle of a line or a CSV table. The newer file ends with an illegal second "Take".
   @Test(arguments: [
     (#"{"event":"Take","node":"a"}\#n{"event":"Ta"#, #"ke","node":"b"}"#), ("event,node\nTake,a\n", "Take,b"),
   ])
@@ -277,7 +278,7 @@ import Testing
     #expect(try await verify("app.log app.log").code == 64)
   }
 
-  /// Each log has a second "Take" in a form that could pass for other text.
+  /// Each log has an illegal second "Take" on a line that a parser could easily misread or skip.
   @Test(
     arguments: [
       ("event=Take node=a\nevent=Take node=b body: {\"a\":1}", 12),
@@ -304,7 +305,7 @@ import Testing
     #expect(outcome.code == code, "\(outcome.output)\(outcome.errors)")
   }
 
-  /// The second span comes first in the file.
+  /// Returns a Jaeger trace with two spans, listed in reverse order.
   private static func jaeger(second: String, parent: Int) -> String {
     let spans = [(2, second, #"[{"traceID":"t","spanID":"\#(parent)"}]"#), (1, "Take", "null")].map {
       #"{"traceID":"t","spanID":"\#($0)","operationName":"x","processID":"p","startTime":\#($0),"references":\#($2),"tags":[{"key":"event","value":"\#($1)"}]}"#

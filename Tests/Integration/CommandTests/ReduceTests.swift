@@ -52,7 +52,8 @@ import Testing
     #expect(reduced["five nodes"]?.states ?? .max < 1_000)
   }
 
-  /// The reduced search empties the queue before it is filled again. `AlwaysPossible` needs all states.
+  /// The overflow must be reported, even though a reduced search could avoid it by always emptying the queue first. The
+  /// model's `AlwaysPossible` property needs the full state space.
   @Test func aFullQueueIsAnEvaluationError() async throws {
     let arguments = "retries.swift --model pipe --reduce --analyze-first --threads 1 --no-self-check"
     let outcome = try await Library.run(arguments, on: .retries)

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What `--reduce` finds dead, and when it waits for its analysis.
+/// Tests which fields and messages `--reduce` finds to be dead, and when the search waits for that analysis.
 @Suite(.timed) struct ReductionAnalysisTests {
   private func report(_ arguments: String) async throws -> [String: Any] {
     let outcome = try await Library.run("retries.swift --json --no-self-check \(arguments)", on: .retries)
@@ -14,7 +14,7 @@ import Testing
     return try #require(json as? [String: Any], "\(outcome.output)\(outcome.errors)")
   }
 
-  /// The tidy model does by hand what the reduction has to find out.
+  /// The model "tidy" clears its dead values by hand, so reducing the model "lazy" must give the same state count.
   @Test(.needs(.z3)) func deadValuesAreLeftOut() async throws {
     let tidy = try #require(try await report("--model tidy")["distinctStates"] as? Int)
     #expect(try await report("--model lazy")["distinctStates"] as? Int ?? 0 > 3 * tidy)
@@ -56,7 +56,7 @@ import Testing
     try workspace.write("ring.swift", ring.replacing("Queue<4,", with: "Queue<10,"))
     let outcome = try await workspace.run("ring.swift", "--json", "-D", "nodes=16", "--reduce", "--max-states", "10000")
     let reduced = try report(in: outcome)
-    // Each node begins, and receives four messages.
+    // Each of the 16 nodes takes five steps: it starts, and then receives four messages.
     #expect(reduced["distinctStates"] as? Int == 1 + 16 * 5)
   }
 }

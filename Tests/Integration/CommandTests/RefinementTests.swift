@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `Refines`: each step is a step of the abstract specification, or leaves its state unchanged.
+/// Tests `Refines`: each step must be a step of the abstract specification, or leave the abstract state unchanged.
 @Suite(.timed, .serialized) struct RefinementTests {
   /// A clock with minutes refines a clock with hours. Its variants go back, jump, or start at the wrong time.
   static let clock: String = """

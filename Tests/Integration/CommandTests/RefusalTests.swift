@@ -4,10 +4,10 @@ import Testing
 
 /// Tests each row of the table of refused and inconclusive cases in `Documentation/Limits.md`.
 ///
-/// Each row has an example in a file of `Tests/Refusals`, which names it by its first cell and says with which options
-/// the file is run: `// row: …`, and below it `// options: …`. Such a file can have several examples. The text in
-/// backticks in the second cell has to be printed, and the command has to exit with the code in the third. A line such
-/// as `// command: prove` before the options chooses a subcommand.
+/// Each row has an example in `Tests/Refusals`, where one file can hold several examples. A `// row: …` line quotes the
+/// row's first cell, and an `// options: …` line below it gives the options to run the file with. A line such as
+/// `// command: prove` before the options selects a subcommand. The command must print the text that is in backticks in
+/// the second cell, and exit with the code in the third cell.
 @Suite(.timed) struct RefusalTests {
   @Test func everyRowHasAnExample() throws {
     let rows = try Row.all().map(\.what)
@@ -18,7 +18,7 @@ import Testing
     #expect(Set(examples).subtracting(rows) == [], "examples without a row in Documentation/Limits.md")
   }
 
-  /// Files with examples that need the optimised build: to name the kind of a trap, and to fill the memory.
+  /// The files whose examples need the optimised build, either to identify a kind of trap or to run out of memory.
   private static let optimized: Set = ["listed.swift", "running.swift"]
 
   @Test(arguments: try Set(Example.all().map(\.file)).subtracting(optimized).sorted())
@@ -35,7 +35,7 @@ import Testing
     try workspace.write(file, try String(contentsOf: Example.folder.appending(path: file), encoding: .utf8))
     let rows = try Row.all()
     for example in try Example.all() where example.file == file {
-      guard let row = rows.first(where: { $0.what == example.row }) else { continue }  // the other test fails
+      guard let row = rows.first(where: { $0.what == example.row }) else { continue }  // `everyRowHasAnExample` fails
       func run(_ options: String) async throws -> Outcome {
         try await workspace.shell(
           "exec \"$distcheck\" \(example.command) \(file) \(options)", environment: environment)

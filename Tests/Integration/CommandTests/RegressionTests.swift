@@ -6,7 +6,7 @@ import Testing
 @Suite(.timed) struct RegressionTests {
   let workspace = try! Workspace()
 
-  /// A combination that cannot be checked does not keep the others from being shown.
+  /// If one combination in a parameter sweep cannot be checked, the results of the others are still shown.
   @Test func sweepOverAFalseAssumption() async throws {
     let outcome = try await Library.run(.constants, "-D", "limit=9...11")
     #expect(outcome.code == 10)

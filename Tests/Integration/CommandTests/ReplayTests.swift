@@ -64,7 +64,8 @@ import Testing
     #expect(refused.code == 64)
   }
 
-  /// The printed command names no model. With `reach=4` the first model has other constants than this one.
+  /// The printed replay command has no `--model`. It must still select "step", and not the first model, whose constants
+  /// differ when `reach=4`.
   @Test func printedCommandOfALaterModel() async throws {
     let found = try await Library.run(.verdicts, "--model", "step", "-D", "reach=4")
     let command = try #require(found.output.firstMatch(of: /replay: distcheck (.*)/)).output.1

@@ -33,7 +33,7 @@ import Testing
     let run = try await run("logs")
     #expect(run.code == 0 && run.errors.isEmpty, "\(run.output)\(run.errors)")
     #expect(run.output.contains(#/^\d+ lines; the monitor took \d+\.\d µs for one \(median\), /#), "\(run.output)")
-    // Replicas were killed, and came back.
+    // Check that some replicas were killed and restarted.
     #expect(try workspace.contents(of: "logs/replica-0.ndjson").hasPrefix("{\"event\":\"Start\""))
     let starts = try (0..<3).map { replica in
       try workspace.contents(of: "logs/replica-\(replica).ndjson").components(separatedBy: "\"Start\"").count - 1

@@ -2,9 +2,10 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The executable still writes the stored reports on which `Tests/CommandLineTests` tests wording and layout.
+/// Checks that the executable still produces the stored reports that `Tests/CommandLineTests` uses to test
+/// wording and layout.
 ///
-/// With `DISTCHECK_WRITE_REFERENCE=1`, this test writes the reports instead.
+/// With `DISTCHECK_WRITE_REFERENCE=1`, this test updates the stored reports instead.
 @Suite(.timed) struct ReportSnapshotTests {
   private static let diagrams: String = [
     "passed on", "drained", "put back", "Cut", "Cancel(a0)", "Fetch(a0, a1)", "wiped", "threads",

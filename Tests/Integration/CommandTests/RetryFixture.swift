@@ -6,7 +6,7 @@ extension Fixture {
     name: "retries.swift", source: [client, opaqueClient, pipe].joined(separator: "\n"),
     environment: Workspace.optimized, needsIR: true)
 
-  /// A client asks up to three times, and heeds only the answer to its last question.
+  /// A client sends a request up to three times, and accepts only the reply to its latest attempt.
   private static let client: String = """
     import DistCheck
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Programs, counters and scenarios with the other commands.
+/// Tests how the other subcommands handle roles, counters and scenarios.
 @Suite(.timed, .serialized) struct RoleTests {
   private static let root = Checkout.root
   let workspace = try! Workspace()
@@ -123,7 +123,8 @@ import Testing
     #expect(try await workspace.run("lock.swift", "--list").code == 0)
   }
 
-  /// The server's address and `Mode` take no memory, and the index of a lost reply is a difference of two counts.
+  /// This service is hard to translate: the server's address and `Mode` are zero-sized, and the index of a lost reply
+  /// is the difference between two counts.
   @Test(.needs(.z3)) func proofsSeeServices() async throws {
     try await Library.compiled.wait(for: .proofs)
     try workspace.write(Fixture.proofs.name, Fixture.proofs.source)
@@ -131,7 +132,7 @@ import Testing
     let outcome = try await workspace.run(
       "prove", "proofs.swift", "--model", "service", "--timeout", "1h", "--smt", "questions")
     #expect(outcome.code == 0 && outcome.output.contains("proves \"alone\""), "\(outcome.output)\(outcome.errors)")
-    // An index without a bound makes twenty times as many terms.
+    // If the translator failed to bound that index, the SMT queries would be twenty times as large.
     #expect(try workspace.contents(of: "questions").count(where: \.isNewline) < 10_000)
   }
 

@@ -131,7 +131,7 @@ import Testing
     #expect((json.report?["error"] as? [String: Any])?["place"] as? String == "action Up")
   }
 
-  /// The state that counts n is at depth n+1.
+  /// The state in which the counter is n has depth n+1.
   @Test(
     arguments: [
       ("otherEffect", "action Up", 100), ("otherProperty", "property \"there\"", 151),

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck serve`, and the clients of `Examples/Serve`.
+/// Tests `distcheck serve` and the clients in `Examples/Serve`.
 @Suite(.timed, .serialized) struct ServeTests {
   private static let root = Checkout.root
   private static let specification = root.appending(path: "Examples/Logs/lock-server.swift").path
@@ -51,7 +51,7 @@ import Testing
       Self.request("take", "{\"action\": \"Asks\"}"), Self.request("take", "{\"action\": \"Grant\"}"),
       "{\"jsonrpc\": \"2.0\", \"method\": \"state\"}",
     ])
-    #expect(answers.count == 7)  // the last one wants none
+    #expect(answers.count == 7)  // the last request needs no response
     for (answer, code, message) in [
       (answers[0], -32700, "the request is not valid JSON"), (answers[1], -32600, "this is not a JSON-RPC 2.0 request"),
       (answers[2], -32601, "there is no method"), (answers[3], -32000, "no run has been started; call begin first"),

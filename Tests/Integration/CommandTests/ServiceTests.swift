@@ -40,8 +40,9 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains("all as expected"), "\(outcome.output)\(outcome.errors)")
   }
 
-  /// Before the reply: 1 state, and 2 · 2 as the requests are served. After it: 8 turns, 8 ways to give up, and 2 more lines.
-  /// Each of these has a late request to one of two nodes, or none.
+  /// There are 5 states before the reply: the initial state, and 2 × 2 while the two requests are served. There are 18
+  /// after it: 8 at a "turn" line, 8 after giving up, and 2 at the end. Keeping late requests triples those 18, because
+  /// a request to either node, or to neither, may be in flight.
   @Test(arguments: ["late read", "late read in order"]) func aLateReadIsDropped(model: String) async throws {
     let reduced = try await result(model)
     #expect(reduced.distinctStates == 5 + 18 && reduced.droppedRequests == ["get"])

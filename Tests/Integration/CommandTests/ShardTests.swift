@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--shard` divides a job, and `distcheck merge` gives what one run would have given.
+/// `--shard` splits a job into parts, and `distcheck merge` combines their results into the result of a single run.
 @Suite(.timed) struct ShardTests {
   private let workspace: Workspace
 
@@ -12,7 +12,7 @@ import Testing
     try workspace.write(Fixture.verdicts.name, Fixture.verdicts.source)
   }
 
-  /// Runs all shards into `1.json` and so on, and merges them.
+  /// Runs each shard, saves the reports as `1.json`, `2.json` and so on, and merges them.
   private func merged(_ arguments: String, shards: Int, _ options: String = "") async throws -> Outcome {
     try await workspace.shell(
       """

@@ -11,12 +11,12 @@ import Testing
     workspace = try Workspace(in: Library.workspace)
   }
 
-  /// Only the large search puts states on disk.
+  /// Only the nightly limit is large enough to make the search spill states to disk.
   private static let limit = Scale.size(4, nightly: 45)
   /// With n nodes and limit m, there are (m+1)^n states.
   private static let states = (limit + 1) * (limit + 1) * (limit + 1) * (limit + 1)
   private static let search = "\"$distcheck\" ../long.swift --model narrow -D limit=\(limit) --threads 1 --memory 16M"
-  /// Returns when the search in the background has come to its last state.
+  /// A shell command that waits until the background search has reached its last state.
   private static let untilItWaits = Hooks.until("[ -e waits ]")
 
   private func shell(_ line: String, environment: [String: String?] = Hooks.waiting) async throws -> Outcome {

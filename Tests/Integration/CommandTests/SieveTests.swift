@@ -61,7 +61,7 @@ import Testing
     return workspace
   }
 
-  /// For each model: the report without timings, and the number of states that used the guard filter.
+  /// Returns each model's report without timings, and the number of states that used the guard filter.
   private func reports(_ options: String) async throws -> [String: (said: NSDictionary, sieved: Int)] {
     let outcome = try await Self.workspace.get().shell(
       "exec \"$distcheck\" counters.swift --json --optimize always --no-self-check \(options)")
@@ -104,7 +104,7 @@ import Testing
     #expect(verdicts == chosen)
   }
 
-  /// The cache has the guard filter of another run, in which a guard read another global constant.
+  /// A guard reads a global constant that changes between runs, so the cached guard filter is out of date.
   @Test func sieveThatDisagreesIsNoticed() async throws {
     let workspace = try Self.workspace.get()
     try workspace.write(
@@ -130,7 +130,8 @@ import Testing
     try removeCachedFilters(ofSourceContaining: #"getenv("EDGE")"#)
 
     let check = "\"$distcheck\" grid.swift --sieve always --no-self-check"
-    // The random walks that compute the checksum detect the first difference. Only the search reaches the second.
+    // The random walks that compute the checksum notice the change from EDGE=2. They are too short for EDGE=40, so the
+    // search itself must notice that change.
     let stale = try await workspace.shell("EDGE=2 \(check) > /dev/null; EDGE=251 \(check)")
     #expect(stale.code == 0 && stale.output.contains("63,001 distinct, 125,501 generated"), "\(stale)")
     let outcome = try await workspace.shell("EDGE=40 \(check) > /dev/null; EDGE=251 \(check)")

@@ -84,7 +84,7 @@ import Testing
     return false
   }
 
-  /// Child processes end however their parent dies, even in an effect that never returns.
+  /// Child processes must exit no matter how their parent dies, even if they are stuck in an effect that never returns.
   @Test(.needs(.pgrep), arguments: [SIGHUP, SIGKILL], ["-D hangs=true", ""])
   func orphans(number: Int32, options: String) async throws {
     try await Library.compiled.wait(for: .large)

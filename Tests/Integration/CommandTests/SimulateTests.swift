@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck simulate`: what it prints, with which exit code, and what it refuses.
+/// Tests the output, exit codes and usage errors of `distcheck simulate`.
 @Suite(.timed) struct SimulateTests {
   private func simulate(_ fixture: Fixture, _ arguments: String...) async throws -> Outcome {
     try await Library.compiled.wait(for: fixture)
@@ -24,7 +24,7 @@ import Testing
       ("sometimes", 0, "    no walk reached \"there\"\n"),
     ])
   func verdict(model: String, code: Int32, line: String) async throws {
-    // These models have only one path, so all strategies take the same walks. One model tries them all.
+    // These models have only one path, so all strategies take the same walks. Testing all three on one model is enough.
     for strategy in model == "always" ? ["swarm", "uniform", "pct"] : ["swarm"] {
       let outcome = try await simulate(
         .verdicts, "--model", model, "--walks", "50", "--strategy", strategy, "--seed", "1")
@@ -127,7 +127,7 @@ import Testing
     #expect(outcome.output.contains("    replay: distcheck verdicts.swift -D always=2 --replay "))
   }
 
-  // MARK: Stops
+  // MARK: Stopping
 
   @Test func timeout() async throws {
     let outcome = try await withGrowingTimeout(
@@ -198,9 +198,9 @@ import Testing
     #expect((report["expectation"] as? [String: Any])?["met"] as? Bool == false)
   }
 
-  // MARK: Refused
+  // MARK: Usage errors
 
-  /// `OptionTests` has the command lines that the parser refuses.
+  /// `OptionTests` covers the command lines that the argument parser rejects.
   @Test(
     arguments: [
       (["missing.swift"], "missing.swift: no such file or folder"),

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What the command says about work that it has skipped, and about lines in other files than the specification.
+/// Tests how the command reports skipped work, and source lines outside the specification's main file.
 @Suite(.timed, .serialized) struct SkippedWorkTests {
   /// The "fix" has an inverted condition, so no worker ever reaches the assertion.
   private static let lock = """

@@ -6,7 +6,7 @@ import Testing
 @Suite(.timed) struct SlipTests {
   let workspace = try! Workspace()
 
-  /// The statement is on line 23, and the member on line 31.
+  /// Returns a specification with `statement` inserted on line 23, and `member` on line 31.
   private static func shop(statement: String = "", member: String = "") -> String {
     #"""
     import DistCheck
@@ -45,7 +45,7 @@ import Testing
     """#
   }
 
-  /// Statements with a mistake in their last line, each with a part of its message.
+  /// Each case has a statement with a mistake in its last line, and part of the expected error message.
   private static let slips: [(String, String)] = [
     (#"Call("a", to: \.bank, retries: 2) { s, me in 1 }"#, #"write Call("name""#),
     ("If({ s, me in s.x == 1 }) { Break() }", "can read only the locals"),

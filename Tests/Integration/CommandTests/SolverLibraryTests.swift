@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Which copy of Z3 is loaded, as `distcheck doctor` tells it.
+/// Tests which copy of Z3 is loaded, according to `distcheck doctor`.
 @Suite(.timed, .needs(.tool("clang", isMandatoryInCI: true))) struct SolverLibraryTests {
   /// The fake libraries implement only the version query.
   @Test func theChosenCopyComesFirst() async throws {

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Small models whose right answers can be worked out by hand, at places where two parts of the engine meet.
+/// Tests interactions between parts of the engine, on models that are small enough to work out by hand.
 @Suite(.timed, .serialized) struct SoundnessTests {
-  /// The plain search is the reference: each model expects its violation.
+  /// Each model expects the violation that an unreduced search finds, and a reduced search must find it too.
   @Test func reductionsKeepViolations() async throws {
     let workspace = try Workspace()
     try workspace.write(

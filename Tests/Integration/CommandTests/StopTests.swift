@@ -6,7 +6,7 @@ import Testing
 @Suite(.timed) struct StopTests {
   let workspace = try! Workspace(in: Library.workspace)
 
-  /// The search pauses for 100 ms in each of its 97 levels, so its depth says how late it has stopped.
+  /// The search pauses for 100 ms in each of its 97 levels, so the depth that it reaches shows how long it ran.
   @Test func timeoutIsKept() async throws {
     let outcome = try await Library.run(
       .long, "--model", "narrow", "--timeout", "0.5s", "--json", environment: Hooks.pausing)

@@ -92,7 +92,7 @@ import Testing
     }
   }
 
-  /// Counts that depend on the order are not compared with what a model expects.
+  /// Counts that depend on the search order are not checked against the model's expectations.
   @Test(arguments: ["depth-first", "iterative-deepening"]) func expectations(strategy: String) async throws {
     let holds = try await Library.run(.verdicts, "--strategy", strategy, "--model", "holds")
     #expect(holds.code == 0)

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A summary names only true causes, sizes that were checked, and all that a verdict assumes or leaves out.
+/// A summary names only real causes and sizes that were checked, and lists everything that a verdict assumes or omits.
 @Suite(.timed, .serialized) struct SummaryClaimTests {
   /// Nothing reads `logs`, so the summary must not name it as a cause.
   private static let source = """

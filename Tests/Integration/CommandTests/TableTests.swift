@@ -4,7 +4,8 @@ import Testing
 
 /// A search gives the same results with and without the transition cache.
 @Suite(.timed, .serialized, .needs(.linux)) struct TableTests {
-  /// Its network only grows, so the transition cache splits it. Each twist is a case that the cache must not miss.
+  /// This specification's network only grows, so the transition cache splits it into separate messages. Each `Twist` is
+  /// a case that the cache must not miss.
   private static let votes = """
     import DistCheck
 
@@ -155,7 +156,7 @@ import Testing
     return workspace
   }
 
-  /// For each model: the report without timings, and the number of states that the transition cache has served.
+  /// Returns each model's report without timings, and the number of states that the transition cache has served.
   private func reports(_ options: String, of file: String = "votes.swift") async throws -> [String: (
     said: NSDictionary, served: Int
   )] {
@@ -190,8 +191,8 @@ import Testing
         let other = try #require(tabled[model])
         #expect(report.served == 0 && other.served > 0, "\(model), \(tables)")
         if ["sound", "loads"].contains(model) {
-          // The compiled code explores a block in which a set gets an element that the transition cache has not seen
-          // yet.
+          // The cache cannot serve every state: when a set gains an element that the cache has not seen, the compiled
+          // code explores that block of states.
           #expect(2 * other.served > other.said["distinctStates"] as? Int ?? .max, "\(model), \(tables)")
         }
         #expect(report.said == other.said, "\(model), \(tables)")
@@ -199,8 +200,8 @@ import Testing
     }
   }
 
-  /// The instrumented copy of this property copies whole processes to the stack. Their taints must not count as reads
-  /// of later actions.
+  /// The instrumented copy of this property copies whole processes to the stack. The taint marks that it leaves there
+  /// must not count as reads by later actions.
   @Test func taintsThatAPropertyLeavesBehind() async throws {
     let incident = try String(
       contentsOf: Checkout.root.appending(path: "Examples/Incidents/lost-lease.swift"), encoding: .utf8)

@@ -1,9 +1,9 @@
 import TestSupport
 import Testing
 
-/// What is printed depends on the specification alone, not on how many threads explore it.
+/// The output must depend only on the specification, and not on the number of threads.
 @Suite(.timed) struct ThreadTests {
-  /// Violations, deadlocks, evaluation errors and traces.
+  /// These fixtures cover violations, deadlocks, evaluation errors and traces.
   @Test(arguments: ["verdicts", "constants", "values", "faults"])
   func sameOutput(name: String) async throws {
     let fixture: Fixture =
@@ -17,7 +17,7 @@ import Testing
     // `--coverage` needs the optimised build. `sameViolation` compares the counts of actions without it.
     var options: [String] = Scale.factor > 1 ? ["--coverage"] : []
     if name == "faults" {
-      // One error in each kind of place, and one that exhausts the stack of a worker.
+      // These models cover each place where an evaluation error can occur, and a stack overflow in a worker thread.
       let models = ["guardOverflow", "effect", "always", "step", "sometimes", "constraint", "mayStop", "recursion"]
       options += models.map { "--model=\($0)" }
     }
@@ -35,7 +35,7 @@ import Testing
     #expect(withoutCosts(outcomes[0]) == withoutCosts(outcomes[1]))
   }
 
-  /// Levels of hundreds or thousands of states, and as many violations in the last one.
+  /// The last level has hundreds or thousands of violations, and every thread count must report the same one.
   @Test(arguments: ["narrow wrong", "wide wrong"])
   func sameViolation(model: String) async throws {
     var numbers: [Numbers?] = []

@@ -1,13 +1,13 @@
 import TestSupport
 
-/// Runs a command that can never finish under a time limit, however slow the machine is.
+/// Runs a long command with a `--timeout` that adapts to the machine's speed.
 ///
-/// If the limit expires before the command reaches the point under test, it is doubled, up to seven times.
+/// If the timeout expires before the command reaches the point under test, it is doubled, up to seven times.
 ///
 /// - Parameters:
-///   - milliseconds: The first limit.
-///   - isLateEnough: Whether the command had come to that point. By default it has begun its search, and so has a report.
-///   - run: Is given the value for `--timeout`.
+///   - milliseconds: The initial timeout.
+///   - isLateEnough: Whether the command reached the point under test. By default, any output is enough.
+///   - run: Runs the command with the given value for `--timeout`.
 func withGrowingTimeout(
   from milliseconds: Int, until isLateEnough: (Outcome) -> Bool = { !$0.output.isEmpty },
   run: (String) async throws -> Outcome

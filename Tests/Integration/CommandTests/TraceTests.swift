@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// How counterexamples are explained and simplified. `StoredReportTests` covers their layout.
+/// Tests how counterexamples are explained and simplified. `StoredReportTests` covers their layout.
 @Suite(.timed) struct TraceTests {
   /// The explanation of a violation shows only the values that decide it.
   @Test func reasons() async throws {

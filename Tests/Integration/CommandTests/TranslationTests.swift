@@ -2,7 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Code is translated exactly, or refused with its line. The specifications are in `Translations`.
+/// Swift code must either be translated exactly into formulas, or be refused with its line number. The specifications
+/// are in the folder `Translations`.
 @Suite(.timed, .serialized, .needs(.z3)) struct TranslationTests {
   private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Translations")
 
@@ -29,7 +30,7 @@ import Testing
     let outcome = try await prove("--model ordinary --self-check 300 --json")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("\"untranslated\":[]"), "\(outcome.output)")
-    // No reached or random state enables the action with the rare guard.
+    // No explored or random state satisfies the rare guard, so the self-check has to construct a state that does.
     #expect(outcome.output.contains(/"chosenStates":[1-9]/))
   }
 

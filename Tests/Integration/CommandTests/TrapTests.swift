@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What the unoptimised build says about a trap.
+/// Tests how the unoptimised build reports a trap.
 @Suite(.timed) struct TrapTests {
   /// `n` and `copy` differ only in the states that the engine makes up to explain a violation.
   private static let traps = Fixture(
@@ -70,7 +70,8 @@ import Testing
     #expect(outcome.errors.isEmpty)
   }
 
-  /// An exhausted stack leaves no code addresses, so the line is that of the action. The name of `Up` is a prefix of its name.
+  /// A stack overflow leaves no backtrace, so the report gives the line of the action. It must not confuse the action
+  /// `Update` with `Up`, whose name is a prefix of it.
   @Test(arguments: ["check", "simulate --walks 1"]) func failureHasTheLineOfItsAction(command: String) async throws {
     let outcome = try await run("\(command) traps.swift --model recursion")
     #expect(outcome.code == 75)

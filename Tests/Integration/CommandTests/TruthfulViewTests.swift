@@ -51,7 +51,7 @@ import Testing
     #expect(outcome.output == "right\n", "\(outcome.errors)")
   }
 
-  /// Neither symmetry nor a ghost that no property reads hides a state from a condition.
+  /// The explorer finds a state that matches a condition, even if symmetry or an unread ghost field could hide it.
   @Test(arguments: [
     "busy[n0] && !busy[n1]", "busy[n1] && !busy[n0]", "working == 2 && last == n0", "working == 2 && last == n1",
   ])
@@ -102,7 +102,7 @@ import Testing
   }
 
   @Test func namesAreNoWorkflowCommands() async throws {
-    // In the table of statistics, the name of an action starts a line.
+    // The statistics table starts each line with an action's name, which GitHub could mistake for a workflow command.
     let outcome = try await workspace.run(
       "simulate", "votes.swift", "--walks", "5", "--seed", "1", "--statistics", environment: ["GITHUB_ACTIONS": "true"])
     #expect(outcome.output.contains(#":\u{3A}warning::Decide ##\u{5B}error]"#))

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Whatever was asked for and not checked makes a run inconclusive, unless an option has left it out.
+/// A run is inconclusive if any requested check was not done, unless an option explicitly skipped that check.
 @Suite(.timed, .serialized) struct UncheckedTests {
   private static let source = """
     import DistCheck

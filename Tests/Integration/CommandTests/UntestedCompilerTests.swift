@@ -30,7 +30,7 @@ import Testing
 
   private static let check: String = "grid.swift --tables always --no-self-check"
 
-  /// Runs the check with a cache that has not seen the wrappers before the test.
+  /// Runs the check with a private cache, which holds no results from earlier tests.
   private func runWithOwnCache() async throws -> Outcome {
     try await workspace.shell(
       #"PATH=$PWD/bin:$PATH DISTCHECK_CACHE=$PWD/cache "$distcheck" \#(Self.check)"#, environment: Workspace.optimized)

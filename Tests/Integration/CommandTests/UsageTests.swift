@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Wrong usage: exit code 64, and one line that says what is wrong. `OptionTests` has the cases that need no process.
+/// A usage error gives exit code 64 and a one-line message. `OptionTests` covers the cases that can run in-process.
 @Suite(.timed) struct UsageTests {
   @Test(arguments: [
     (["missing.swift"], "missing.swift: no such file or folder"),

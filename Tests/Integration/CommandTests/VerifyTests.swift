@@ -33,7 +33,7 @@ import Testing
     "\"\(variable)\": [{\"op\": \"\(op)\", \"path\": [\(path)], \"args\": [\(argument)]}]"
   }
 
-  /// Two resource managers that commit.
+  /// A valid log in which two resource managers commit.
   private static let good = [
     step("RMPrepare", "rm-0", update("rmState", "Update", "\"rm-0\"", "\"prepared\"")),
     step("TMRcvPrepared", nil, update("tmPrepared", "AddElement", "", "\"rm-0\"")),
@@ -55,7 +55,7 @@ import Testing
     }
   }
 
-  /// A short log is not worth the optimised build.
+  /// A short log is validated with the unoptimised build, because optimising would cost more time than it saves.
   @Test func theUnoptimizedBuildGoesFirst() async throws {
     try write("good.ndjson", Self.good)
     let outcome = try await verify("good.ndjson", input: "DISTCHECK_OPTIMIZE=auto DISTCHECK_CACHE=cache ")
@@ -105,8 +105,8 @@ import Testing
         for range in line.ranges(of: old) {
           var lines = Self.good
           lines[number].replaceSubrange(range, with: new)
-          // Some lines name the RM twice, so changing one name makes them inconsistent. An abort is skipped, because it
-          // leaves the TM in the same "done" state.
+          // Some lines name the resource manager twice, so changing one name makes them inconsistent. An abort is
+          // skipped, because it leaves the transaction manager in the same "done" state as a commit.
           if new == "\"TMAbort\"" { continue }
           // The specification allows a message to be received twice, so only a later line reveals this change.
           if number == 3 && new == "\"rm-0\"" { continue }
@@ -150,7 +150,8 @@ import Testing
 
   /// The command can be interrupted both before and after the first line is complete.
   @Test func signals() async throws {
-    // A pipe holds much less than these files: once one is written, the command is reading its log.
+    // These files are much larger than a pipe's buffer, so once a write finishes, the command must have
+    // started reading.
     let padding = String(repeating: " ", count: 4096)
     try write("early", [String(repeating: padding, count: 128)], ending: "")
     try write("late", Self.good + Array(repeating: Self.good[6] + padding, count: 128))
@@ -188,7 +189,7 @@ import Testing
     ] { #expect(outcome.output.contains(part), "\(part) in \(outcome.output)") }
   }
 
-  /// The counts of several runs are added up. An unrelated file is not overwritten.
+  /// The coverage file accumulates the counts of several runs. An unrelated file is not overwritten.
   @Test func coverageOfManyLogs() async throws {
     try write("good.ndjson", Self.good)
     try write("half.ndjson", Array(Self.good.prefix(3)))
@@ -269,7 +270,7 @@ import Testing
 
   // MARK: Third-party logs
 
-  /// Logs with known verdicts.
+  /// Checks third-party logs against their known verdicts.
   @Test(.needs(.shared("traces/two-phase-commit"), .nightly), arguments: ["E", "EA", "V", "VEA", "VpEA"])
   func sharedLogs(suffix: String) async throws {
     let traces = Self.root.appending(path: "../shared/traces/two-phase-commit").path

@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-// The command, run in a workspace.
+// Helpers for running distcheck in a workspace.
 extension Workspace {
   /// The environment for a test that needs the optimised build. It costs seconds for each new specification.
   static let optimized: [String: String?] = ["DISTCHECK_OPTIMIZE": "always"]
@@ -9,7 +9,7 @@ extension Workspace {
   /// The names in a cache folder, except its hidden digest file.
   func entries(in cache: String = "cache") -> [String] { names(in: cache).filter { !$0.hasPrefix(".") } }
 
-  /// Runs `distcheck` here.
+  /// Runs `distcheck` in this workspace.
   ///
   /// - Parameters:
   ///   - environment: Changes to the environment of the tests; nil removes a variable. Unless it says otherwise,
@@ -25,7 +25,7 @@ extension Workspace {
     try await run(Executable.url, arguments, environment: [:], mostlyWaits: false)
   }
 
-  /// Runs a shell command here, in which `$distcheck` is the executable.
+  /// Runs a shell command in this workspace, with `$distcheck` set to the path of the executable.
   ///
   /// - Parameter limit: The time after which the process is killed.
   func shell(
@@ -58,7 +58,7 @@ extension [String: String?] {
 }
 
 extension Outcome {
-  /// Standard output without what differs from run to run, and without the plan and the lists of constants and
+  /// Standard output without the parts that vary between runs. It also omits the plan and the lists of constants and
   /// properties, which `StoredReportTests` covers.
   var stableOutput: String {
     output.replacing(/\n    (for \w+=|holds: |reached: |also violated: |not fully checked: |left out: ).*/, with: "")
@@ -73,7 +73,7 @@ extension Outcome {
   var token: String? { output.firstMatch(of: /--replay ([0-9a-z]+)/).map { String($0.output.1) } }
 }
 
-/// Admits one process for each core: more compilers than cores would only wait for each other.
+/// Limits the running commands to one per core, because any more compilers would only slow each other down.
 private actor Turnstile {
   static let workers = Turnstile()
   /// A separate limit for commands that mostly sleep. They need a limit too, because starting one takes a core.

@@ -2,20 +2,22 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Runs what the documentation shows, in the order in which it shows it, with the real executable.
+/// Runs the documentation's examples in order, with the real executable. A code block's tag says how it is tested:
 ///
-/// - `swift file=NAME`: the whole file NAME, until a later block of that name.
-/// - `swift` with a specification in it: a file of its own, which is checked; `exit=12` gives its exit code, if not 0.
-/// - `swift` otherwise: lines that occur in this order in a Swift file of the document, or of the package.
-/// - `console`, beginning with `$ distcheck …`: the command and all that it prints, on standard output and then on
-///   standard error. `exit=12` gives its exit code, if not 0. A line `…` stands for any lines. Times, amounts of memory
-///   and the tokens of replay lines are not compared. A block that is marked `nightly` takes too long without the
-///   optimiser; it may name only files of the package.
-/// - `json` after a `console` block: the object that the command printed, but for time and memory.
-/// - Any language, `of=FILE`: lines that appear in this file of the package, one after the other.
+/// - `swift file=NAME`: the block is the whole file NAME, until a later block with that name replaces it.
+/// - `swift`, containing a specification: the block is checked as a separate file. `exit=12` sets the expected exit
+///   code, which is 0 by default.
+/// - Any other `swift` block: its lines must occur in this order in a Swift file of the document or the package.
+/// - `console`, beginning with `$ distcheck …`: the block shows a command, its standard output and then its standard
+///   error. `exit=12` sets the expected exit code, and the line `…` matches any lines. Times, memory sizes and replay
+///   tokens are not compared. A block marked `nightly` is too slow without the optimiser, and may only refer to files
+///   in the package.
+/// - `json` after a `console` block: the block must match the object that the command printed, apart from
+///   time and memory.
+/// - Any language with `of=FILE`: the lines must appear consecutively in that file of the package.
 ///
-/// `ShellBlockTests` runs the `sh` blocks. A file that no command names is checked by itself, and has to exit with code
-/// 0.
+/// `ShellBlockTests` runs the `sh` blocks. A file that no command mentions is checked by itself, and must
+/// give exit code 0.
 @Suite(.timed) struct DocumentationTests {
   private static let tutorial = "Documentation/FirstSpec.md"
 
@@ -74,7 +76,7 @@ import Testing
     for block in document.longTranscripts { _ = try await run(block, of: document, in: folder) }
   }
 
-  /// - Returns: What the command of the block prints.
+  /// Runs a block's command, compares its exit code and output with the block, and returns the output.
   private func run(_ block: Document.Block, of document: Document, in folder: Workspace) async throws -> String {
     let run = try await folder.distcheck(try #require(block.command))
     #expect(run.status == block.status, "\(document.name):\(block.line)\n\(run.output)")
@@ -127,7 +129,7 @@ extension Document {
     return lines
   }
 
-  /// The targets of a line's links and images. Inline code such as `handlers[i](s)` is no link.
+  /// The targets of a line's links and images. Inline code such as `handlers[i](s)` is not a link.
   private func links(in line: String) -> [String] {
     // Compiling the regular expressions for every line would take seconds.
     guard line.contains("](") else { return [] }
@@ -135,7 +137,7 @@ extension Document {
     return line.replacing(#/`[^`]*`/#, with: "").matches(of: #/\]\(([^)\s]+)\)/#).map { String($0.output.1) }
   }
 
-  /// The name that Git hosts give a heading in links.
+  /// The link anchor that hosts such as GitHub generate for a heading.
   private func anchor(of heading: String) -> String {
     let title = heading.drop { $0 == "#" || $0 == " " }.lowercased()
     return title.filter { $0.isLetter || $0.isNumber || "_- ".contains($0) }.replacing(" ", with: "-")
@@ -158,7 +160,7 @@ private func contains(_ source: [String], lines fragment: [String]) -> Bool {
   }
 }
 
-/// The lines of an output, without what differs from run to run.
+/// Splits output into lines, with placeholders for the values that vary between runs.
 private func lines(_ text: Substring) -> [String] {
   let stable = text.replacing(/\d+ min \d+ s|\d+\.\d+ s\b/, with: "TIME")
     .replacing(/\d+(\.\d+)? [kMG]B/, with: "MEMORY")
@@ -183,7 +185,7 @@ private func agree(shown: [String], printed: [String]) -> Bool {
   return (place...max(place, printed.count)).contains { agree(shown: rest, printed: Array(printed.dropFirst($0))) }
 }
 
-/// A JSON object, without what differs from run to run.
+/// Parses a JSON object, and removes the values that vary between runs.
 private func object(_ text: String) throws -> NSDictionary {
   var object = try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any] ?? [:]
   object["seconds"] = nil
@@ -245,7 +247,7 @@ struct Document: CustomTestStringConvertible, Sendable {
 }
 
 extension Document {
-  /// - Parameter name: Its path from the root of the package.
+  /// - Parameter name: The document's path, relative to the package root.
   init(_ name: String) throws {
     let text = try String(contentsOf: Package.root.appending(path: name), encoding: .utf8)
     self.init(name: name, blocks: Self.blocks(of: text))
@@ -255,7 +257,7 @@ extension Document {
 enum Package {
   static let root = Checkout.root
 
-  /// The paths of the Markdown files, from the root.
+  /// The paths of the Markdown files, relative to the package root.
   static func markdownFiles() throws -> [String] {
     var paths = try FileManager.default.contentsOfDirectory(atPath: root.path)
     for folder in ["Benchmarks", "Documentation", "Examples", "Specs", "Tests"] {
@@ -279,7 +281,7 @@ enum Package {
 extension Workspace {
   static let documentCache = Executable.folder.appending(path: "test-cache")
 
-  /// A folder in which a document can say `distcheck Specs/raft.swift`, or name a file of `Examples` or `Benchmarks`.
+  /// Creates a workspace with links to `Specs`, `Examples` and `Benchmarks`, so that the documented paths work in it.
   static func forDocuments() throws -> Workspace {
     let workspace = try Workspace()
     for name in ["Specs", "Examples", "Benchmarks"] {
@@ -289,7 +291,7 @@ extension Workspace {
     return workspace
   }
 
-  /// What a run prints on standard output, and after it what it prints on standard error.
+  /// Runs distcheck, and returns its exit code and its standard output followed by its standard error.
   fileprivate func distcheck(_ arguments: [String]) async throws -> (status: Int32, output: String) {
     let outcome = try await Outcome.of(
       Executable.url, arguments, in: folder,

@@ -2,12 +2,13 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The commands that the documents tell a reader to type.
+/// Tests the shell commands in the documentation. A code block's tag says how it is tested:
 ///
-/// - `sh`: the block is run, with the other blocks of its page. Each command has to exit with code 0, or with a verdict
-///   of distcheck. `prints=TEXT` says what the output has to contain.
-/// - `sh nightly`: the same, but it takes long, or needs Z3 or Graphviz.
-/// - `sh by=FILE`: it builds or installs something, or needs a cluster or a repository. That file runs such commands.
+/// - `sh`: the block runs together with the other blocks on its page. Each command must exit with code 0, or with the
+///   code of a distcheck verdict. With `prints=TEXT`, the output must contain TEXT.
+/// - `sh nightly`: the block runs only in the nightly tests, because it is slow or needs Z3 or Graphviz.
+/// - `sh by=FILE`: FILE tests these commands instead, because they build or install something, or need a
+///   cluster or a repository.
 @Suite(.timed) struct ShellBlockTests {
   private static func documents(_ isWanted: (Document.Block) -> Bool) throws -> [Document] {
     try Package.markdownFiles().map(Document.init).compactMap { document in

@@ -10,7 +10,7 @@ import Testing
     try String(contentsOf: folder.appending(path: file), encoding: .utf8)
   }
 
-  /// A specification with the files in which it is continued.
+  /// Returns a specification's source, including the files that its `continued in` lines name.
   static func source(at file: URL) throws -> String {
     let first = try String(contentsOf: file, encoding: .utf8)
     let others = try first.matches(of: #/distcheck: continued in (.+)/#).map {
@@ -25,7 +25,7 @@ import Testing
     #expect(Set(linked) == Set(files))
   }
 
-  /// `distcheck Specs` checks that each model meets its expectation.
+  /// This test only reads the models' declared expectations. Running `distcheck Specs` checks that they are met.
   @Test func eachTopicHasAModelThatHoldsAndOneThatFails() throws {
     let topics = try text(of: "README.md").split(separator: "\n### ").dropFirst()
     #expect(topics.count == 21)

@@ -11,7 +11,7 @@ import Testing
     let outcome = try await release.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
-    // Two-phase commit with five resource managers, as TLC and Stateright count it.
+    // TLC and Stateright give these counts for two-phase commit with five resource managers.
     #expect(values[".distinctStates"] == ["8832"])
     #expect(values[".generatedStates"] == ["58146"])
     #expect(values[".depth"] == ["17"])
@@ -22,7 +22,8 @@ import Testing
     #expect(outcome.errorLines(containing: "searching again") == (release.checkpointFormat == 1 ? 1 : 0))
   }
 
-  /// Releases can choose different representatives of orbits.
+  /// Under symmetry, releases can choose different representative states. A resumed search must keep the
+  /// original choice.
   @Test(arguments: Array(Release.all.dropFirst()))
   func resumesWithTheRepresentativesOfItsRelease(release: Release) async throws {
     let workspace = try Workspace()
@@ -33,7 +34,7 @@ import Testing
     #expect(try PrintedJSON(outcome.output).values[".distinctStates"] == ["11080"])
   }
 
-  /// The stored states lack dead locals and a ghost field, and the checkpoint says which.
+  /// The stored states omit dead locals and a ghost field, and the checkpoint records what was omitted.
   @Test func resumesASearchOfARole() async throws {
     let workspace = try Workspace()
     try await unpack("role", of: .third, in: workspace)
@@ -46,7 +47,7 @@ import Testing
     #expect(values[".generatedStates"] == ["5941"])
   }
 
-  /// The stored states have requests for which nobody waits any more.
+  /// The stored states contain requests whose callers are no longer waiting for a reply.
   @Test func resumesASearchOfQuorumCalls() async throws {
     let workspace = try Workspace()
     try await unpack("calls", of: .fourth, in: workspace)
@@ -59,7 +60,7 @@ import Testing
     #expect(values[".generatedStates"] == ["2189"])
   }
 
-  /// These releases find no violation, since they lack the ends of connections, or the crash before a reply.
+  /// These releases missed the violation, because they did not model closed connections or a crash before a reply.
   @Test(arguments: [("connections", Release.third), ("corrected", .fourth)])
   func resumesASearchThatLeftStepsOut(kind: String, release: Release) async throws {
     let workspace = try Workspace()
@@ -69,9 +70,10 @@ import Testing
     #expect(outcome.code == 12, "\(outcome.output)\(outcome.errors)")
   }
 
-  /// A later release may give these handlers more steps. It must then not trust the states that the checkpoint has explored.
+  /// If a later release gives these handlers more steps, it must not trust the checkpoint's explored states.
   ///
-  /// The results of aa9174d5 itself are wrong for the last three, so the reference is a new search with today's build.
+  /// Release aa9174d5 gives wrong results for the last three models, so the test compares with a fresh search
+  /// by the current build.
   @Test(
     arguments: ["concurrency", "late requests", "watch", "one step", "counter", "effect in the reply", "connections"])
   func resumesASearchOfHandlersToTheResultOfANewSearch(model: String) async throws {

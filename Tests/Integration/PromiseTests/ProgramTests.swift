@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Programs keep working: specifications, mappings and command lines of each release, and its replay tokens.
+/// The specifications, mappings, command lines and replay tokens of every release must keep working.
 ///
 /// The tests run one after the other, so that each specification is compiled once.
 @Suite(.timed, .serialized) struct ProgramTests {

@@ -18,7 +18,7 @@ struct Release: Sendable, CustomTestStringConvertible {
   static let build = Executable.folder
 
   var folder: URL { Self.root.appending(path: "Tests/PromiseTests/Released/\(commit)") }
-  /// Specifications, mappings, logs and histories.
+  /// The folder with the release's specifications, mappings, logs and histories.
   var files: URL { folder.appending(path: "Files") }
   var testDescription: String { commit }
 
@@ -26,9 +26,9 @@ struct Release: Sendable, CustomTestStringConvertible {
     try String(contentsOf: folder.appending(path: name), encoding: .utf8).split(separator: "\n").map(String.init)
   }
 
-  /// Runs a shell command among the files of the release.
+  /// Runs a shell command in the release's `Files` folder.
   ///
-  /// In it `distcheck` is today's executable, and `$scratch` is the folder of the workspace.
+  /// In the command, `distcheck` is the current executable, and `$scratch` is the workspace folder.
   func shell(_ line: String, _ workspace: Workspace, arguments: [String] = []) async throws -> Outcome {
     let outcome = try await Outcome.of(
       URL(fileURLWithPath: "/bin/sh"), ["-c", #"distcheck() { "$executable" "$@"; }; "# + line, "sh"] + arguments,
@@ -45,6 +45,6 @@ struct Release: Sendable, CustomTestStringConvertible {
 }
 
 extension Outcome {
-  /// How many lines of standard error contain a text.
+  /// The number of lines of standard error that contain `text`.
   func errorLines(containing text: String) -> Int { errors.split(separator: "\n").count { $0.contains(text) } }
 }

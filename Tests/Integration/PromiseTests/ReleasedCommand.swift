@@ -7,13 +7,13 @@ struct ReleasedCommand: Decodable, Sendable {
   var name: String
   var line: String
   var exitCode: Int32
-  /// Some of the printed JSON, as ``PrintedJSON/values`` has it.
+  /// Selected values from the JSON output, in the format of ``PrintedJSON/values``.
   var values: [String: [String]]?
   /// Whether the specification compiles only with the operators that `Bounded` had in the first release.
   var usesEarlierOperators: Bool?
   var needsSolver: Bool?
 
-  /// - Parameter file: A file of the release's folder that has an array of commands.
+  /// - Parameter file: The name of a JSON file in the release's folder that contains an array of commands.
   static func all(in file: String, of release: Release) throws -> [ReleasedCommand] {
     try JSONDecoder().decode([ReleasedCommand].self, from: Data(contentsOf: release.folder.appending(path: file)))
   }

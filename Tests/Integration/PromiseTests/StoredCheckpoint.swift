@@ -2,8 +2,8 @@ import Foundation
 
 /// A checkpoint of format 1, 3 or 4, parsed only as far as its stored paths.
 ///
-/// All begin with a magic word, the format, the notes, the words of the identity and the spill
-/// folder. All end in a checksum.
+/// All three formats begin with a magic word, the format number, the notes, the identity words and the spill folder,
+/// and end with a checksum.
 struct StoredCheckpoint {
   private let words: [UInt64]
 

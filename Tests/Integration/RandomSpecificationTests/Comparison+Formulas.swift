@@ -1,15 +1,15 @@
 import Foundation
 
-/// The formulas that proofs are made of, compared with the compiled code: `Tests/agreement --random`.
+/// Compares the formulas that proofs use with the compiled code. `Tests/agreement --random` runs this comparison.
 extension Comparison {
   /// The differences between the formulas and the compiled code, in reachable and random states. Parts that cannot be
   /// translated are left out.
   ///
-  /// - Parameter mayRefuse: Whether a model may go without a comparison.
+  /// - Parameter mayRefuse: Whether it is acceptable for the command to refuse a model.
   func formulaDifferences(_ batch: [(seed: Int, expected: Expected)], mayRefuse: Bool = true) async throws
     -> [Difference]
   {
-    // With the name that `differences` uses, both comparisons share their builds.
+    // Use the same file name as `differences`, so that both comparisons share their cached builds.
     let name = "random-\(batch.map { "\($0.seed)" }.joined(separator: "-")).swift"
     let file = command.folder.appending(path: name)
     let sources = batch.map { Renderer($0.expected.specification).source() }

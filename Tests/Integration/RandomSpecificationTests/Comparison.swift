@@ -18,8 +18,8 @@ struct Difference: CustomStringConvertible {
 struct Comparison {
   let command: Command
 
-  /// The ways to search that have to give the same result. The guard filter comes first, because one compilation then
-  /// yields both the program and its IR.
+  /// The sets of search options, which must all give the same result. The guard filter comes first, because one
+  /// compilation then yields both the program and its IR.
   static let runs =
     [
       ["--sieve", "always"], [], ["--storage", "full", "--threads", "1"],
@@ -32,7 +32,7 @@ struct Comparison {
   /// Whether a search is breadth-first. Other strategies stop at the first error, and skip temporal properties.
   private static func isBreadthFirst(_ run: [String]) -> Bool { !run.contains("--strategy") }
 
-  /// Compares some specifications, which are compiled together.
+  /// Compiles a batch of specifications together, and compares their results with the interpreter's.
   ///
   /// - Parameter stopsEarly: Whether to stop at the first search configuration that differs.
   func differences(_ batch: [(seed: Int, expected: Expected)], stopsEarly: Bool = false) async throws -> [Difference] {

@@ -1,4 +1,4 @@
-/// The ways to make a specification a little smaller, the larger steps first.
+/// Lists the edits that make a specification slightly smaller. The edits that remove the most come first.
 struct Edits {
   let specification: RandomSpecification
 
@@ -103,7 +103,7 @@ struct Edits {
 
   // MARK: Places in the text
 
-  /// How many statements each list has, in the order in which a rewriter meets them.
+  /// The length of each statement list, in the order in which `Rewriter` visits the lists.
   private func nodes(statements: Bool) -> [Int] {
     var counts: [Int] = []
     _ = Rewriter(statements: {
@@ -188,7 +188,7 @@ struct Edits {
 }
 
 extension Declarations {
-  /// The least value of a type; nil if it would tell interchangeable identities apart.
+  /// The simplest value of a type, or nil if writing that value would break symmetry.
   func simplest(_ type: Type) -> Plain? {
     func list(_ types: [Type]) -> [Plain]? {
       let values = types.map(simplest)

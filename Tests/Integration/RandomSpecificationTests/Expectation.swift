@@ -56,7 +56,7 @@ extension Exploration {
 
   /// Decides the temporal properties.
   ///
-  /// - Returns: Whether that could be done.
+  /// - Returns: Whether the properties could be decided.
   fileprivate mutating func addTemporal(_ interpreter: Interpreter, _ model: RandomModel) -> Bool {
     let actions = interpreter.specification.actions
     guard

@@ -5,13 +5,13 @@ struct Exploration {
   var verdict = Verdict.holds
   /// Whether a violation and an evaluation error occur in the same level, so that either may be reported.
   var mayFailToo = false
-  /// Whether any behaviour is fair and stays within the constraint; known where there are temporal properties.
+  /// Whether some fair behaviour stays within the state constraint. It is computed only for temporal properties.
   var hasFairBehaviour = true
   var distinct = 0
   var generated = 0
   var depth = 0
   var outside = 0
-  /// For each action: in how many states it is enabled, and how many instances were taken.
+  /// For each action, the number of states in which it is enabled, and the number of its instances that were taken.
   var enabled: [Int] = []
   var taken: [Int] = []
   /// The verdict and the shortest counterexample length for each property. The last entry is for deadlocks.
@@ -24,7 +24,7 @@ extension Interpreter {
   /// - Parameters:
   ///   - orbits: For a symmetric model, maps each state to its representative.
   ///   - limit: The largest number of states to explore.
-  /// - Returns: nil if there are more states.
+  /// - Returns: nil if there are more than `limit` states.
   func explore(_ model: RandomModel, orbits: Orbits?, limit: Int) -> Exploration? {
     let count = specification.actions.count
     let properties = specification.properties
@@ -97,7 +97,7 @@ extension Interpreter {
     }
     result.distinct = seen.count
     let isWrong = broken.contains { $0 != nil } || deadlock != nil
-    // Where no initial state is within the constraint, nothing was checked.
+    // If no initial state satisfies the state constraint, nothing was checked.
     result.verdict = isWrong ? .violated : failed ? .fails : seen.isEmpty ? .inconclusive : .holds
     result.mayFailToo = isWrong && failed
     for (index, property) in properties.enumerated() {

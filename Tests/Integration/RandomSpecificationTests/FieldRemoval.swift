@@ -1,6 +1,6 @@
 /// Removes a field from one of a specification's structs.
 struct FieldRemoval {
-  /// Nil if the field is in use.
+  /// The specification without the field, or nil if the field is in use.
   private(set) var result: RandomSpecification?
   private let structure: Int
   private let field: Int
@@ -51,7 +51,7 @@ struct FieldRemoval {
     return .construct(.structure(structure), parts.map { Rewriter(expression: construct).rewrite($0) })
   }
 
-  /// A literal without the field.
+  /// Removes the field from a literal value.
   private func value(_ value: Plain, _ type: Type) -> Plain {
     func all(_ type: Type) -> Plain { value.with(value.parts.map { self.value($0, type) }) }
     func each(_ types: [Type]) -> Plain { value.with(zip(value.parts, types).map { self.value($0, $1) }) }

@@ -72,7 +72,7 @@ extension Generator {
   }
 
   private mutating func choice(_ scope: inout Scope) -> RandomAction.Choice {
-    // Fields of the state, and of structs in it, by their key paths.
+    // Collect the places that a key path can name: the fields of the state and of its nested structs.
     let parts = places(scope).filter { place, _ in
       place.path.count > 0 && place.path.allSatisfy { if case .field = $0 { true } else { false } }
     }

@@ -1,7 +1,7 @@
 extension Generator {
   // MARK: Places
 
-  /// All parts of the variables of a scope, with a key for each map.
+  /// Lists the variables in scope and all their components, choosing one key for each map.
   mutating func places(_ scope: Scope, mutable: Bool = false) -> [(place: Place, type: Type)] {
     var found: [(place: Place, type: Type)] = []
     for (variable, type, isMutable) in scope.variables where isMutable || !mutable {
@@ -47,7 +47,7 @@ extension Generator {
 
   // MARK: Values
 
-  /// A value of a type; nil if there is none that treats interchangeable identities alike.
+  /// A random expression of the given type, or nil if every candidate would break symmetry.
   mutating func value(_ type: Type, _ scope: Scope, depth: Int = 2) -> RandomExpression? {
     for _ in 0..<4 {
       if let value = anyValue(type, scope, depth) { return value }

@@ -1,5 +1,5 @@
 extension Generator {
-  /// Functions of the specification and methods of its structs, some of which call those before them.
+  /// Generates helper functions and struct methods. Each may call the ones that were generated before it.
   mutating func makeFunctions() {
     for _ in 0..<random.int(0...4) {
       if let function = random.chance(0.4) ? method() : random.chance(0.5) ? change() : query() {
@@ -31,7 +31,7 @@ extension Generator {
     return body.isEmpty ? nil : Function(parameters: parameters, isInOut: true, body: body)
   }
 
-  /// A function that returns a value, perhaps one of its parameters after a change.
+  /// Generates a function that returns a value, which may be a modified copy of a parameter.
   private mutating func query() -> Function? {
     let parameters = parameters(random.int(1...3))
     var scope = Scope(hasFunctions: true)

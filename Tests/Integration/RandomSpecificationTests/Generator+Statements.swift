@@ -232,7 +232,8 @@ extension Generator {
     return change(part, partType, scope)
   }
 
-  /// A copy that is changed and stored back, or a value that is kept for later.
+  /// Generates a local variable: either a copy that is modified and written back, or a value for later
+  /// statements to use.
   private mutating func local(_ scope: inout Scope) -> [Statement]? {
     guard
       let (place, type) = places(scope).filter({ !isWhole($0.place) || $0.type != .structure(0) })

@@ -37,7 +37,7 @@ extension Generator {
   private mutating func enumeration() -> Type { .enumeration(random.pick(declarations.enumerations.indices)) }
   private mutating func identity() -> Type { .identity(random.pick(declarations.identities.indices)) }
 
-  /// A finite type of few values: for keys, elements of sets, and parameters.
+  /// A random finite type with few values, for use as a map key, a set element or an action parameter.
   mutating func finite(most: Int = 9) -> Type {
     while true {
       let type: Type =
@@ -98,7 +98,7 @@ extension Generator {
     for _ in 0..<random.weighted([(2, 1), (3, 2), (4, 3), (1, 5), (1, 9)]) {
       cases.append((0..<random.pick([0, 1, 1, 2, 3])).map { _ in type(depth: depth - 1) })
     }
-    // A payload that makes the enum large.
+    // Sometimes add an array payload to make the enum large.
     if random.chance(0.25) { cases[0].append(.inline(random.int(2...8), type(depth: 0))) }
     // Swift 6.3 crashes on a single-case enum around an `InlineArray` in a generic specification
     // (Documentation/Limits.md).

@@ -1,7 +1,7 @@
 /// Makes random specifications.
 ///
-/// The specifications compile, and are small enough to explore. They reuse types and take few values of each, so that
-/// values are often compared, copied and equal.
+/// The specifications compile, and are small enough to explore. They reuse types and use only a few values of each, so
+/// that values are often copied and compared, and often turn out equal.
 struct Generator {
   var random: RandomSource
   var specification: RandomSpecification
@@ -13,7 +13,7 @@ struct Generator {
 
   /// The options that shape a generated specification.
   struct Style {
-    /// Whether there is an interchangeable kind of identities, all of whom are treated alike.
+    /// Whether the specification has an interchangeable identity type, and treats all its identities alike.
     var isSymmetric = false
     /// Whether states can repeat. Such a specification is small and has temporal properties.
     var isCyclic = false
@@ -175,10 +175,10 @@ struct Generator {
   }
 }
 
-/// What an expression or a statement can use.
+/// The variables and functions that a generated expression or statement may use.
 struct Scope {
   var variables: [(variable: Variable, type: Type, isMutable: Bool)] = []
-  /// Whether the functions of the specification can be called: not from the methods of a struct.
+  /// Whether the code may call the specification's functions. A struct's methods may not.
   var hasFunctions = false
   /// Whether a `return` without a value is allowed.
   var returnsNothing = false

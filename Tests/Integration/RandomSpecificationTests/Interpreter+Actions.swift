@@ -1,4 +1,4 @@
-/// An instance of an action that is enabled in a state, and where it leads.
+/// An enabled action instance and the state that it leads to.
 struct PlainStep {
   var action: Int
   /// The values of the parameters, by which fairness tells instances apart.
@@ -27,7 +27,7 @@ extension Interpreter {
     return steps
   }
 
-  /// One way to take an action: what its variables are, and the state before the effect.
+  /// One way to take an action: the values of its parameters, and the state before the effect.
   private struct Instance {
     var bindings: [(Variable, Plain)] = []
     var values: [Plain] { bindings.map { $0.1 } }
@@ -89,8 +89,8 @@ extension Interpreter {
     }
   }
 
-  /// What can be chosen from a part of the state: each element of a set or bag once, each place of a log or queue, each
-  /// message that could be received.
+  /// The values that a parameter can take from a collection: each distinct element of a set or bag, each entry of a log
+  /// or queue, or each deliverable message of a network.
   private func choices(_ place: Place, _ type: Type, _ environment: Environment) -> [Plain] {
     guard let value = try? read(place, environment) else { return [] }
     switch type {
@@ -101,7 +101,7 @@ extension Interpreter {
     }
   }
 
-  /// Each message that can be received next, once.
+  /// The distinct messages that can be received next.
   private func deliverable(_ network: Plain, _ type: Type) -> [Plain] {
     guard case .network(_, let message) = type else { preconditionFailure("\(type) is no network") }
     guard PlainTransport(raw: network.tag).isFIFO else { return Set(network.parts).sorted() }
@@ -132,7 +132,7 @@ extension Interpreter {
     return environment[Variable.state.number]
   }
 
-  /// The states in which the specification begins.
+  /// The specification's initial states.
   func initialStates() throws(Failure) -> [Plain] {
     var states: [Plain] = []
     for choice in specification.initial {

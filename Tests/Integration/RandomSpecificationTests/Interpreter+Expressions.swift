@@ -121,7 +121,7 @@ extension Interpreter {
     }
   }
 
-  /// A value after a change to it.
+  /// Returns the result of applying a mutation to a value.
   func mutate(_ mutation: Mutation, _ value: Plain, _ type: Type, _ operands: [Plain]) throws(Failure) -> Plain {
     var parts: [Plain] { if case .number = value { [] } else { value.parts } }
     func added(_ element: Plain, sorts: Bool, atFront: Bool = false) throws(Failure) -> Plain {

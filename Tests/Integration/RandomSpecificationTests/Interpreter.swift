@@ -1,6 +1,6 @@
 /// Evaluates the expressions, statements and actions of a specification on plain values.
 ///
-/// It knows nothing of bytes, and is slow: every assignment rebuilds the whole value.
+/// The interpreter is independent of memory layout, and is slow: every assignment rebuilds the whole value.
 struct Interpreter {
   let specification: RandomSpecification
   let declarations: Declarations
@@ -10,7 +10,7 @@ struct Interpreter {
   /// The values of the variables, indexed by variable number.
   typealias Environment = [Plain]
 
-  /// The specification has failed: a capacity is exceeded, or a value is out of its range.
+  /// An evaluation error: a capacity was exceeded, or a value was out of range.
   struct Failure: Error {}
 
   enum Flow {
@@ -30,7 +30,7 @@ struct Interpreter {
     self.basis = basis
   }
 
-  /// An environment in which only the state is known.
+  /// An environment that contains only the constants and the given state.
   func environment(_ state: Plain) -> Environment {
     var environment = basis
     environment[Variable.state.number] = state
@@ -70,7 +70,7 @@ struct Interpreter {
     return value
   }
 
-  /// Changes the value at a place; nothing happens if there is none.
+  /// Changes the value at a place. Does nothing if an optional on the way to that place is nil.
   private func update(
     _ place: Place, _ environment: inout Environment, _ change: (Plain) throws(Failure) -> Plain
   ) throws(Failure) {
@@ -176,13 +176,13 @@ struct Interpreter {
     return .onward
   }
 
-  /// The elements of a collection as a loop goes through them.
+  /// The elements of a collection, in iteration order.
   func elements(of value: Plain, _ type: Type) -> [Plain] {
     guard case .subset(let element) = type else { return value.parts }
     return value.parts.sorted { declarations.ordinal(of: $0, in: element) < declarations.ordinal(of: $1, in: element) }
   }
 
-  /// What a function of the specification returns.
+  /// Calls one of the specification's functions, and returns its result.
   func call(_ number: Int, _ arguments: [Plain]) throws(Failure) -> Plain {
     let function = specification.functions[number]
     var inner = environment(.number(0))

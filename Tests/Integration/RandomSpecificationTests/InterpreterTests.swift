@@ -2,7 +2,7 @@ import Testing
 
 /// Tests the interpreter on specifications with known results.
 struct InterpreterTests {
-  /// Two-phase commit, as in `Specs`, of three resource managers: 288 states.
+  /// Two-phase commit with three resource managers has 288 states, like the version in `Specs`.
   @Test(.serialized, arguments: [(3, false, 288, 1_146, 11), (3, true, 80, 318, 11)])
   func twoPhaseCommit(count: Int, isSymmetric: Bool, states: Int, generated: Int, depth: Int) throws {
     let commit = TwoPhaseCommit(resourceManagers: count)
@@ -57,7 +57,7 @@ struct InterpreterTests {
   }
 }
 
-/// Two-phase commit as data.
+/// Builds two-phase commit as a syntax tree for the interpreter.
 private struct TwoPhaseCommit {
   var specification = RandomSpecification(name: "TwoPhaseCommit")
   private let manager = Type.enumeration(1)

@@ -1,4 +1,4 @@
-/// The permutations of interchangeable identities, tried one after the other.
+/// Implements symmetry reduction by brute force, trying every permutation of the interchangeable identities.
 struct Orbits {
   private let declarations: Declarations
   /// Each permutation gives the image of each identity, indexed by identity type.

@@ -4,8 +4,8 @@
 /// - `number`: an integer (by its bits), a `Bool`, a `Bounded`, the index of an identity or of a case without payload;
 /// - `list`: fields, elements in their order, values of a map in the order of its keys, and the elements of bags and
 ///   sets, which are sorted;
-/// - `tagged`: a case with its payload; an `Optional` is case 0, or case 1 with a value; a network is its transport with
-///   the messages.
+/// - `tagged`: a case with its payload; an `Optional` is case 0, or case 1 with a value; a network is its transport
+///   with the messages.
 indirect enum Plain: Hashable {
   case number(Int)
   case list([Plain])

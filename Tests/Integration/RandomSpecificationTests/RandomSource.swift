@@ -1,4 +1,4 @@
-/// A source of random numbers that gives the same ones for the same seed, on every machine.
+/// A random number generator that gives the same sequence for the same seed on every machine.
 ///
 /// Steele, Lea, Flood, "Fast splittable pseudorandom number generators", 2014.
 struct RandomSource: RandomNumberGenerator {

@@ -2,18 +2,16 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Random specifications, each explored by the executable in several ways and by an interpreter that
-/// shares nothing with it.
+/// Searches random specifications in several ways, and compares the results with an independent interpreter's.
 ///
 /// Environment variables select what runs:
-/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are started for that long. Without it, the test takes the seeds
-///   that detect the seeded bugs of `Tests/Scripts/Mutation/seed-faults`, and more at a higher `Scale`;
-/// - `DISTCHECK_RANDOM_COUNT`: that many new specifications;
-/// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
-/// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is shrunk to a minimal example of its difference; nothing
-///   else is run then. `Tests/Scripts/Comparisons/shrink` sets it;
-/// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is.
-///   `Tests/agreement` sets it.
+/// - `DISTCHECK_RANDOM_SECONDS`: how long to keep starting new specifications. Without it, the test uses the seeds that
+///   detect the bugs injected by `Tests/Scripts/Mutation/seed-faults`, plus further seeds at a higher `Scale`;
+/// - `DISTCHECK_RANDOM_COUNT`: the number of new specifications;
+/// - `DISTCHECK_RANDOM_SEED`: the first of the consecutive seeds, 1 by default;
+/// - `DISTCHECK_RANDOM_SHRINK`: a failing seed to shrink to a minimal example, instead of running the tests.
+///   `Tests/Scripts/Comparisons/shrink` sets it;
+/// - `DISTCHECK_RANDOM_FORMULAS`: only compare the formulas with the compiled code. `Tests/agreement` sets it.
 @Suite(.timed, .serialized) struct RandomSpecificationTests {
   private static func variable(_ name: String) -> Int? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
@@ -26,11 +24,11 @@ import Testing
   /// How many specifications are compiled together. Larger batches cost less per specification.
   private static let batchSize = 8
 
-  /// Each seed detects a seeded bug of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in
-  /// that folder says which.
+  /// These seeds detect the bugs that `Tests/Scripts/Mutation/seed-faults` injects. `first-tests.toml` in the same
+  /// folder says which seed detects which bug.
   private static let tellingSeeds = [3, 4, 14, 34, 55, 66, 77, 152] + formulaSeeds
 
-  /// These are a batch of their own, so that both tests use the same builds.
+  /// These seeds form a separate batch, so that the formula test and the search test share their builds.
   private static let formulaSeeds: [Int] = [8, 10]
 
   /// This test comes first, because `prove` keeps the IR that the next test needs too.

@@ -150,7 +150,7 @@ extension Renderer {
     }
   }
 
-  /// A formula, with its predicates as constants that are declared before it.
+  /// Renders a formula, and appends a constant declaration to `atoms` for each of its predicates.
   private func formula(_ formula: RandomFormula, _ name: String, _ atoms: inout [String]) -> String {
     func atom(_ text: String) -> String {
       let constant = "\(name)_\(atoms.count)"

@@ -4,7 +4,7 @@ struct Renderer {
   let declarations: Declarations
   /// The functions that are called.
   private let used: Set<Int>
-  /// The ranges that integers have.
+  /// The ranges of the specification's `Bounded` types.
   private var bounds: [(Int, Int)] = []
 
   init(_ specification: RandomSpecification) {
@@ -14,7 +14,7 @@ struct Renderer {
     bounds = specification.ranges.map { ($0.lowerBound, $0.upperBound) }
   }
 
-  /// The specification, without the import. Types that nothing uses are left out.
+  /// Renders the specification without the `import` line, leaving out unused types.
   func source() -> String {
     var body: [String] = specification.constants.map {
       "var \($0.variable.name): \(type($0.type)) = \(literal($0.value, $0.type))"
@@ -44,7 +44,7 @@ struct Renderer {
     return Self.indented(["struct \(specification.name)\(parameters): Specification {"] + declared + body + ["}"])
   }
 
-  /// The declarations of the types that the text, or one of these types, mentions.
+  /// Returns the declarations of the types that `text` uses, directly or through other types.
   private func declared(for text: [String]) -> [String] {
     var rest: [(name: String, lines: [String])] = []
     for (lower, upper) in bounds {
@@ -81,7 +81,7 @@ struct Renderer {
     }
   }
 
-  /// Whether the number of identities of a kind is the generic parameter.
+  /// Whether the size of this identity type is the specification's generic parameter.
   private func isSize(_ number: Int) -> Bool { specification.isGeneric && number == 0 }
 
   private static func functions(calledBy specification: RandomSpecification) -> Set<Int> {

@@ -17,7 +17,7 @@ struct Report {
   var outcomes: [String: (verdict: String, length: Int?)] = [:]
   var error: String?
 
-  /// The reports of an output, by model.
+  /// Parses the command's JSON output into reports, keyed by model name.
   static func reports(in output: String) -> [String: Report] {
     var reports: [String: Report] = [:]
     for line in output.split(separator: "\n") {

@@ -1,7 +1,7 @@
 /// Collects the variables of a specification, and checks that each is in scope where it is used.
 struct Scopes {
   private(set) var types: [Variable: Type] = [.state: .structure(0), .after: .structure(0)]
-  /// Whether all variables that are used have been declared before, in the same function or action.
+  /// Whether every variable is declared before its use, in the same function or action.
   private(set) var isValid = true
   private let specification: RandomSpecification
   private var known: Set<Variable> = []
@@ -173,7 +173,7 @@ struct Scopes {
 
   // MARK: Types
 
-  /// What a collection or an optional contains.
+  /// The element type of a collection, or the wrapped type of an optional.
   static func element(of type: Type) -> Type? {
     switch type {
     case .optional(let element), .subset(let element), .log(_, let element), .queue(_, let element),
@@ -192,7 +192,7 @@ struct Scopes {
     }
   }
 
-  /// The type of a part of a value.
+  /// The type of the component that `step` selects.
   func type(_ type: Type, after step: Place.Step) -> Type? {
     switch (step, type) {
     case (.field(let number), .structure(let index)): specification.declarations.structures[index].fields[number]

@@ -1,4 +1,4 @@
-/// The seeds, handed out in batches until there are no more, or time is up.
+/// Hands out seeds in batches, until the seeds or the time run out.
 actor Seeds {
   private var rest: AnyIterator<Int>
   private let time: Duration?

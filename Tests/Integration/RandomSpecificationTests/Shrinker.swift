@@ -1,12 +1,12 @@
 /// Shrinks a specification while it still shows the same kind of difference from the interpreter.
 struct Shrinker {
   let comparison: Comparison
-  /// Nothing more is tried after that time.
+  /// The time at which shrinking stops.
   let deadline: ContinuousClock.Instant
   /// How many candidates are compiled together.
   static let batchSize = 6
 
-  /// The smallest specification that was found, with how it differs.
+  /// Returns the smallest failing specification that it finds, and how its result differs from the interpreter's.
   func shrink(_ expected: Expected, _ difference: Difference) async throws -> (Expected, Difference) {
     var best = (expected, difference)
     var isSmaller = true
@@ -41,7 +41,7 @@ struct Shrinker {
     return best
   }
 
-  /// The first of some specifications that differs in the same way.
+  /// Returns the first specification in the batch that shows the same kind of difference.
   private func firstAlike(_ batch: [Expected], _ difference: Difference) async throws -> (Expected, Difference)? {
     let found = try await comparison.differences(batch.enumerated().map { ($0, $1) }, stopsEarly: true)
     for (number, expected) in batch.enumerated() {

@@ -1,15 +1,15 @@
-/// A random specification, as data: it is rendered as Swift, interpreted, and made smaller.
+/// The syntax tree of a random specification, which can be rendered as Swift, interpreted and shrunk.
 struct RandomSpecification {
   var name: String
   var declarations = Declarations()
-  /// The ranges of its `Bounded` types.
+  /// The ranges of the specification's `Bounded` types.
   var ranges: [ClosedRange<Int>] = [0...7, -2...61, -5...295]
-  /// How many variables there are; each has a number of its own.
+  /// The number of variables. Each variable is identified by a unique number below this count.
   var variableCount = Variable.firstFree
   var functions: [Function] = []
-  /// Stored properties, which a model can give another value.
+  /// The specification's stored properties, which a model can override.
   var constants: [Constant] = []
-  /// Whether the number of identities of the first kind is a generic parameter.
+  /// Whether the size of the first identity type is a generic parameter.
   var isGeneric = false
   var initial: [InitialState] = []
   var actions: [RandomAction] = []
@@ -33,7 +33,7 @@ struct RandomModel {
   var mayStopAnywhere = false
   /// Overrides the fairness of all actions.
   var fairness: RandomFairness?
-  /// The names of the properties that it checks; nil for all.
+  /// The names of the properties that the model checks, or nil to check all of them.
   var checked: [String]?
 }
 
@@ -43,7 +43,7 @@ struct InitialState {
   var fields: [RandomExpression]
 }
 
-/// A variable, by its number.
+/// A variable, identified by its number.
 struct Variable: Hashable {
   var number: Int
 
@@ -79,11 +79,11 @@ struct Place: Hashable {
     case element(Int)
     /// The value of a map for a key, which is of a finite type.
     case key(Type, RandomExpression)
-    /// The entry of a log at an index, from 1.
+    /// The entry of a log at a one-based index.
     case entry(Int)
     /// Optional chaining with `?`.
     case wrapped
-    /// `from`, `to` or `body` of a packet: the fields are in that order, body first.
+    /// A field of a packet: 0 is `body`, 1 is `from` and 2 is `to`.
     case packet(Int)
   }
 
@@ -93,22 +93,22 @@ struct Place: Hashable {
 indirect enum RandomExpression: Hashable {
   case literal(Type, Plain)
   case read(Place)
-  /// A struct, tuple, array, packet or optional from its parts.
+  /// Builds a struct, tuple, array, packet or optional from its components.
   case construct(Type, [RandomExpression])
   /// A case of an enum with its payload.
   case variant(Type, Int, [RandomExpression])
   /// An operation; the type is that of its first operand.
   case apply(Operation, Type, [RandomExpression])
-  /// `contains`, `allSatisfy` or `count` of the elements that a predicate is true of.
+  /// Applies `contains`, `allSatisfy` or `count` with a predicate to the elements of a collection.
   case quantified(Quantifier, Type, RandomExpression, Variable, RandomExpression)
   /// A quantifier over all values of a finite type.
   case overAll(Quantifier, Type, Variable, RandomExpression)
-  /// The set of the values of a finite type that a predicate is true of.
+  /// The set of all values of a finite type that satisfy a predicate.
   case filtered(Type, Variable, RandomExpression)
-  /// A function of the specification.
+  /// A call to one of the specification's functions.
   case call(Int, [RandomExpression])
   case choose(RandomExpression, RandomExpression, RandomExpression)
-  /// Whether a value is this case, and a condition is true of its payload.
+  /// Whether a value matches the given enum case, with a payload that satisfies the condition.
   case matches(Type, RandomExpression, Int, [Variable], RandomExpression)
 }
 
@@ -126,9 +126,9 @@ enum Operation: Hashable {
   case at(Int)
   case union, intersection, subtracting, complement, isSubset, isSuperset, isDisjoint
   case isPrefix, agrees(Int)
-  /// The keys of a map that have a value.
+  /// The keys that a map associates with the given value.
   case keys
-  /// A set of the elements given.
+  /// Builds a set from the operands.
   case setOf
   /// The largest and the smallest value of a map.
   case largest, smallest
@@ -141,9 +141,9 @@ indirect enum Statement: Hashable {
   case swap(Place, Place)
   case declare(Variable, RandomExpression, type: Type, isMutable: Bool)
   case conditional(RandomExpression, [Statement], [Statement])
-  /// `if let`.
+  /// An `if let` statement.
   case unwrap(Variable, RandomExpression, [Statement], [Statement])
-  /// `guard let … else { return … }`.
+  /// A `guard let … else { return … }` statement.
   case guardLet(Variable, RandomExpression, otherwise: RandomExpression?)
   case match(Type, RandomExpression, [Branch], otherwise: [Statement]?)
   /// A loop over the elements of a set, log, queue or bag, in order.
@@ -170,13 +170,13 @@ enum Mutation: Hashable {
   case truncate(Int)
   case formUnion, formIntersection, subtract
   case send, broadcast
-  /// An operation on a network. The operand is a predicate of the variable.
+  /// Removes the messages that satisfy a predicate from a network. The variable is the predicate's parameter.
   case removeWhere(Variable)
 }
 
 /// A function of the specification, or a `mutating` method of a struct.
 struct Function {
-  /// The struct that it is a method of.
+  /// The index of the struct that declares this method, or nil for a function of the specification.
   var receiver: Int?
   var parameters: [(variable: Variable, type: Type)]
   /// Whether the first parameter is `inout`.

@@ -4,10 +4,10 @@ import Testing
 
 /// The files in `Tests/SmokeTests/Specifications` must match what the generators and interpreters produce.
 ///
-/// A change to a generator changes what a seed means. After such a change, run these tests with
+/// Changing a generator changes what each seed produces. After such a change, run these tests with
 /// `DISTCHECK_WRITE_REFERENCE=1` to write the files again. No result in them comes from the executable.
 @Suite(.timed) struct StoredSpecificationTests {
-  /// Between them, these two seeds have a transport under symmetry and a late cycle.
+  /// Together, these two seeds cover a network under symmetry, and a cycle deep in the search.
   @Test func storedProtocols() throws {
     let protocols = [4, 5].map { RandomProtocol(seed: $0) }
 
@@ -37,7 +37,7 @@ import Testing
       invariants: specification.invariants.flatMap(\.names), opposites: specification.model(.opposites),
       deadlock: specification.model(.deadlock))
 
-    // A rare specification has 50,000 states, and no model for deadlocks.
+    // With `isRare`, the specification would have 50,000 states and no model that checks for deadlocks.
     try #require(!specification.isRare)
     let source = ProofSpecification.file(of: [specification], .first)
     try compare(StoredSpecification.proof, source: source, description: proof)

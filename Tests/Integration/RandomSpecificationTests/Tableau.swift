@@ -16,7 +16,7 @@ struct Tableau {
   private(set) var temporal: [Node] = []
   private var root = Node.constant(true)
 
-  /// What is true at a step, if a guess is right.
+  /// The truth values at a step, assuming that the guess about the next step is right.
   struct Truth {
     /// Whether the whole formula is true.
     var isTrue = false

@@ -1,9 +1,9 @@
-/// Decides temporal properties by the product of a graph with all guesses of what is true at each step.
+/// Decides temporal properties using the product of the state graph and the formula's tableau.
 ///
-/// A node of the product is a step of a behaviour together with a guess, for each temporal operator of the formula,
-/// whether it is true at the next step (for `next`, whether its operand is). Two nodes follow each other if the second
-/// one makes true what the first one guessed. (Lichtenstein, Pnueli, "Checking that finite state concurrent programs
-/// satisfy their linear specification", 1985, without any of its optimisations.)
+/// Each product node pairs a step with a guess about which temporal subformulas are true at the next step (for `next`,
+/// whether its operand is true). An edge joins two nodes if the second confirms the first one's guess. This is the
+/// algorithm of Lichtenstein and Pnueli, "Checking that finite state concurrent programs satisfy their linear
+/// specification", 1985, without its optimisations.
 struct TemporalGraph {
   struct Edge {
     var source: Int
@@ -31,9 +31,9 @@ struct TemporalGraph {
   var enabled: [Set<Condition>] = []
   var conditions: Set<Condition> = []
 
-  /// All states within the constraint, and the steps that change something.
+  /// Builds the graph of all states within the state constraint, and the non-stuttering steps between them.
   ///
-  /// - Returns: nil if there are more states than the limit, or if the specification fails.
+  /// - Returns: nil if there are more than `limit` states, or if an evaluation error occurs.
   init?(_ interpreter: Interpreter, fairness: (Int) -> RandomFairness, isOfParts: Bool = true, limit: Int) {
     self.interpreter = interpreter
     let constraint = interpreter.specification.constraint

@@ -43,7 +43,7 @@ struct Payload {
 /// An identity type: `enum K {}`, `ID<K, count>`.
 struct Identity {
   var count: Int
-  /// Whether the specification says that these identities are alike, and treats them so.
+  /// Whether the specification declares these identities interchangeable, and treats them symmetrically.
   var isInterchangeable = false
 }
 
@@ -104,7 +104,7 @@ extension Declarations {
     }
   }
 
-  /// The number of a value of a finite type.
+  /// The index of a value among all values of its finite type.
   func ordinal(of value: Plain, in type: Type) -> Int {
     switch type {
     case .bounded(let lower, _): value.number - lower

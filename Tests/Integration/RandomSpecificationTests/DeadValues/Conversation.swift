@@ -1,7 +1,7 @@
-/// A random protocol in which two nodes ask each other in numbered terms, as Swift text.
+/// The Swift source of a random protocol in which two nodes send each other requests in numbered terms.
 ///
-/// In its plain form, late messages and several fields are dead. Each twist makes some of them live again, often only
-/// on a long and rare path.
+/// In the basic protocol, late messages and several fields are dead: they cannot affect any later step. Each random
+/// variation makes some of them live again, often only on a long and rare path.
 struct Conversation {
   let text: String
 

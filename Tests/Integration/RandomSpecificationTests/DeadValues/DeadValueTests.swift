@@ -2,18 +2,18 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A search without dead fields and dead messages must agree with the plain one on random protocols, and each of its
-/// counterexamples must replay.
+/// A search that drops dead fields and dead messages must agree with an unreduced search on random protocols, and each
+/// of its counterexamples must replay.
 ///
-/// `DISTCHECK_RANDOM_SEED` is the first seed, and `DISTCHECK_RANDOM_COUNT` the number of protocols. Every tenth seed is a
-/// `Conversation`, and the others are a `Workshop`.
+/// `DISTCHECK_RANDOM_SEED` sets the first seed, and `DISTCHECK_RANDOM_COUNT` sets the number of protocols. Every tenth
+/// seed generates a `Conversation`, and the others generate a `Workshop`.
 @Suite(.timed) struct DeadValueTests {
   private static func variable(_ name: String) -> Int? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
   }
 
-  /// These seeds detect the seeded bugs of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml`
-  /// in that folder says which.
+  /// These seeds detect the bugs that `Tests/Scripts/Mutation/seed-faults` injects. `first-tests.toml` in the same
+  /// folder says which seed detects which bug.
   private static let tellingSeeds = [1, 3, 5, 14, 22, 34, 39]
 
   @Test func aReducedSearchAgreesWithThePlainOne() async throws {
@@ -30,7 +30,7 @@ import Testing
     #expect(required.allSatisfy { counts[$0] != nil }, "\(counts)")
   }
 
-  /// - Returns: What has occurred in reduced searches.
+  /// Compares reduced and unreduced searches, and returns the reductions and outcomes that occurred.
   private static func compare(_ seeds: Seeds) async throws -> [String] {
     let command = try Command()
     var events: [String] = []

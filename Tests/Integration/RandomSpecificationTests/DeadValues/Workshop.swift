@@ -1,8 +1,8 @@
-/// A small random protocol, as Swift text, that exercises the analyses of `--reduce` together.
+/// The Swift source of a small random protocol that exercises the analyses of `--reduce` together.
 ///
-/// Workers run short programs, as roles or with a program counter. They often write a value that is already there, so a
-/// variable is dead where every execution has the same value in it. Messages are ignored, noted, or reset their
-/// network.
+/// Workers run short programs, written as roles or with an explicit program counter. They often write a value that a
+/// variable already has, so the variable is dead at points where every execution gives it the same value. A received
+/// message is ignored, is recorded, or resets the network.
 struct Workshop {
   let text: String
 

@@ -1,4 +1,4 @@
-/// Tells whether some random programs together use every construct of the language.
+/// Checks whether a set of random programs covers every language construct.
 enum ProgramCoverage {
   /// Source fragments, one for each construct.
   static let pieces = [
@@ -29,7 +29,7 @@ enum ProgramCoverage {
     "for key in", "Ticks(", ".isAt(", "count(at: ", ".isDone", "done.count", ".hasCrashed",
   ]
 
-  /// Pieces of the titles of steps that can be taken.
+  /// Fragments that must each appear in the title of some reachable step.
   static let steps = [
     "too late", ": next", ".reply", ": expiry", ": crash before reply", "#2.reply", ": stale read 2", ": stale list",
     ": too far behind",

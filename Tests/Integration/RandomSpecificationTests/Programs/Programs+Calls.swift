@@ -1,4 +1,4 @@
-/// Calls, their servers, and their timeouts.
+/// Interprets calls, the servers that answer them, and timeouts.
 extension Programs.Interpreter {
   func addSteps(
     of call: Programs.Call, _ step: Programs.Instruction, _ rest: [Programs.Frame], _ thread: Int, _ start: Evaluation
@@ -91,7 +91,7 @@ extension Programs.Interpreter {
     finish(step.title + ": timeout", [], thread, evaluation, fault: isEarly ? .delay : nil)
   }
 
-  /// Whether a reply can still come. It follows calls through `depth` servers.
+  /// Whether a reply can still arrive, following nested calls through at most `depth` servers.
   private func canGetReply(_ call: Programs.Call, _ thread: Int, _ caller: Evaluation, depth: Int) -> Bool {
     let state = caller.state
     let current = caller.process.threads[thread]
@@ -139,7 +139,7 @@ extension Programs.Interpreter {
     }
   }
 
-  /// Whether the guard of a server is true. It is nil if the server is faulty, or belongs to another service.
+  /// Whether a server's guard accepts the request, or nil if the server is faulty or belongs to another service.
   private func accepts(_ server: Programs.Server?, _ request: Message, _ start: Evaluation) -> Bool? {
     guard let server, server.service == request.service, !server.isFaulty else { return nil }
     var evaluation = start

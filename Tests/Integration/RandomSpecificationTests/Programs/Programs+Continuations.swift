@@ -3,7 +3,7 @@ extension [Programs.Frame] {
 
   func pushing(_ block: some BidirectionalCollection<Instruction>) -> Self { self + block.reversed().map { .run($0) } }
 
-  /// The continuation that runs one of the blocks of a statement, and then goes on with this one.
+  /// Returns a continuation that runs one of the statement's blocks, followed by this continuation.
   func entering(_ statement: Instruction, block: Int = 0, from start: Int = 0) -> Self {
     guard block < statement.blocks.count else { return self }
     switch statement.kind {
@@ -18,7 +18,7 @@ extension [Programs.Frame] {
     entering(statement, block: outcome ? 0 : 1)
   }
 
-  /// The steps that the thread can try next, each with what follows it.
+  /// The steps that the thread can try next, each paired with the continuation that follows it.
   var offers: [(step: Instruction, rest: Self)] {
     guard case .run(let next) = last else { return [] }
     let rest = Self(dropLast())
@@ -26,7 +26,7 @@ extension [Programs.Frame] {
     return next.blocks.indices.flatMap { rest.entering(next, block: $0).offers }
   }
 
-  /// The continuation that begins at a line of a block, if the line lies there and not in a procedure.
+  /// The continuation that starts at the named line, or nil if the block has no such line outside its procedures.
   private func seeking(_ name: String, in block: [Instruction]) -> Self? {
     for (index, statement) in block.enumerated() where !statement.isProcedure {
       if statement.name == name { return pushing(block[index...]) }
@@ -55,7 +55,7 @@ extension [Programs.Frame] {
     if let statement = unwind(jump), jump == .continue { append(.end(statement)) }
   }
 
-  /// Runs the statements that take no step. It stops at a condition for which `holds` returns nil.
+  /// Advances past the control flow that needs no step of its own. Stops at a condition for which `holds` returns nil.
   mutating func settle(in program: [Instruction], _ holds: (Programs.Condition) -> Bool?) {
     while let frame = popLast() {
       switch frame {

@@ -5,7 +5,7 @@ extension Programs {
     case local(role: Int, index: Int)
   }
 
-  /// One step or property while it runs, and what it has read and written.
+  /// The evaluation of one step or property, which tracks the variables that it reads and writes.
   struct Evaluation {
     let design: Design
     let before: State
@@ -22,7 +22,7 @@ extension Programs {
     var observed: Set<Observed> = []
     var jump: Jump?
     private(set) var newCounters = 0
-    /// How many values the new counters of the step's effect have used, once its crash has begun.
+    /// The number of new counter values that the step's effect created before the crash began.
     private var earlierCounters = 0
     private var hasReturned = false
 
@@ -34,7 +34,7 @@ extension Programs {
       self.identity = identity
     }
 
-    /// The process, for reading one of its locals.
+    /// Records a read of a local variable, and returns the current process.
     @discardableResult mutating func reading(_ local: Int) -> Process {
       if !written.contains(local) { read.insert(local) }
       return process
@@ -52,7 +52,7 @@ extension Programs {
       return .shared(Shared.entries[design.mapKey.fit(value(key))])
     }
 
-    /// What a variable holds. An optional counter that is nil reads as `Counter()`.
+    /// Reads a variable. An optional counter that is nil reads as `Counter()`.
     mutating func value(_ cell: Cell) -> Int {
       switch cell {
       case .argument(let index): return arguments[index]

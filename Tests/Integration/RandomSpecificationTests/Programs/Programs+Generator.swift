@@ -1,15 +1,17 @@
 extension Programs {
-  /// Generates a random design. Most designs are too large or trivial, so `Trial` retries until one is suitable.
+  /// Generates a random `Design`, the syntax tree of a specification. Most designs are too large or trivial, so `Trial`
+  /// retries until one is suitable.
   struct Generator {
     var random: RandomSource
     var design: Design
-    /// The role whose code is being made; nil in actions and properties.
+    /// The role whose code is being generated, or nil in actions and properties.
     var role: Int?
-    /// How many plain arguments the code has.
+    /// The number of non-counter arguments that the generated code can use.
     var arguments = 0
     var hasCounterArgument = false
     var isProperty = false
-    /// The documentation does not say how two new counters of one step compare, so a step makes at most one.
+    /// Whether this step has already created a counter value. It creates at most one, because the documentation does
+    /// not say how two new values from the same step compare.
     var hasAdvanced = false
     var nameCount = 0
     /// The names of lines and procedures, for each role.
@@ -19,7 +21,8 @@ extension Programs {
     var context = Context()
 
     init(seed: Int, attempt: Int) {
-      // Sixteen attempts share their features. Otherwise those that make few states would be the most frequent.
+      // Sixteen consecutive attempts use the same features. Otherwise retrying would favour
+      // features that add few states.
       random = RandomSource(seed: seed &* 7919 &+ attempt / 16)
       _ = random.next()
       random = RandomSource(seed: Int(truncatingIfNeeded: random.next()))
@@ -39,7 +42,7 @@ extension Programs {
       if case .kinds(let limits) = design.budget { design.budget = .kinds(limits.filter { isDeclared($0.key) }) }
     }
 
-    /// Whether some action can be a fault of a kind. A budget that names another kind is refused.
+    /// Whether some action can inject this kind of fault. distcheck refuses a fault budget that names any other kind.
     private func isDeclared(_ fault: Fault) -> Bool {
       let transports = [design.network, design.packets].compactMap { $0?.transport }
       let statements = design.roles.flatMap(\.statements)
@@ -61,12 +64,12 @@ extension Programs {
       }
     }
 
-    /// Whether the goal takes so many states that the programs have little besides their calls.
+    /// Whether reaching the goal needs so many states that the programs must consist almost entirely of calls.
     private var isLean: Bool { [.secondReply, .twoRequests, .deadHolder, .renewal, .starvation].contains(design.goal) }
 
     func has(_ feature: Feature) -> Bool { design.features.contains(feature) }
 
-    /// A random choice that is always true for some goals.
+    /// Returns true with the given probability, or always if the design has one of the given goals.
     mutating func chance(_ probability: Double, for goals: Goal?...) -> Bool {
       random.chance(probability) || goals.contains(design.goal)
     }
@@ -139,7 +142,7 @@ extension Programs {
       let allowed = Dictionary(uniqueKeysWithValues: limits.filter { $0.1 > 0 })
       design.budget = random.weighted([(4, .unlimited), (2, .total(random.int(0...3))), (3, .kinds(allowed))])
       if design.goal == .secondReply { design.budget = .total(random.int(1...2)) }
-      // A view would keep the late requests, and so would a limit on the faults that they can use up.
+      // A view prevents late requests from being dropped, and so does a limit on the faults that can affect them.
       guard design.goal == .lateRead else { return }
       design.features.remove(.view)
       design.budget = .kinds(allowed.filter { $0.key == .crash || $0.key == .delay || $0.value == .max })
@@ -155,7 +158,7 @@ extension Programs {
         (mayBeEmpty ? 20 : 0, 0), (needsThreads ? 0 : 16, 1), (4, 2), (handled.isEmpty ? 1 : 0, 3),
       ])
       for _ in 0..<count {
-        // A thread cannot mix `.toAnyCall` with the others.
+        // A thread cannot mix `.toAnyCall` with the other rules for accepting replies.
         acceptings = random.chance(0.3) ? [.toAnyCall] : [.toLastAttempt, .toAnyAttempt]
         let sizes = count > 1 || index > 0 || !design.services.isEmpty ? 1...4 : 3...8
         let program = program(
@@ -201,8 +204,8 @@ extension Programs {
       }
     }
 
-    /// A random response property. It often says that a key is deleted or a call ends, which depends
-    /// on a server's fairness.
+    /// A random leads-to property. It often says that a key is deleted or a call ends, which depends on a
+    /// server's fairness.
     private mutating func response() -> Property.Claim {
       func ends(_ term: Term) -> Property.Claim { .leadsTo(.less(.constant(0), term), .equal(term, .constant(0))) }
       if design.hasStore && chance(0.3, for: .renewal, .deadHolder) { return ends(.stored(key: 0)) }

@@ -1,4 +1,4 @@
-/// Random services, calls and servers.
+/// Generates random services, calls and servers.
 extension Programs.Generator {
   /// Whether the code can use the local that collects the replies of the first service.
   var hasVotes: Bool { context.isInFirstThread && design.services.first?.kind == .method }
@@ -63,7 +63,7 @@ extension Programs.Generator {
     return named(.call(call))
   }
 
-  /// Chooses the targets of a call of a method, and where its replies go.
+  /// Chooses the targets of a method call, and the variable that receives its replies.
   private mutating func address(_ call: inout Programs.Call, _ service: Programs.Service) {
     let size = design.size(of: service.target)
     let mayCount = service.target == .server || service.target == .client && (has(.asymmetry) || size == 1)
@@ -95,7 +95,7 @@ extension Programs.Generator {
     }
   }
 
-  /// A random local of one of these sorts. The result is nil if there is none, and sometimes at random.
+  /// Picks a local variable of one of these types. Returns nil if there is none, and in a fifth of the other cases.
   private mutating func local(among sorts: [Programs.Sort]) -> Int? {
     guard random.chance(0.8) else { return nil }
     if context.hasPerRequestLocal { return Programs.Local.perRequest }
@@ -104,11 +104,12 @@ extension Programs.Generator {
 
   mutating func server(of index: Int, mayBeFaulty: Bool) -> Programs.Server {
     let service = design.services[index]
-    // The documentation does not say which fault it is if a faulty server leaves its request.
+    // Avoid faulty servers on a duplicating transport: the documentation does not say which fault
+    // such a step counts as.
     let isFaulty = mayBeFaulty && !service.channel.transport.duplicates && random.chance(0.5)
     let result = service.hasReply ? term(arguments: 1) : .constant(0)
     var body = body(arguments: 1, mayReturn: false)
-    // The server changes nothing, or something only for some requests or in rare states.
+    // Make the server read-only, or let it write only for certain requests or in rare states.
     if chance(0.3, for: .lateRead) {
       let rare = Condition.and(.equal(term(arguments: 1), .constant(random.int(0...2))), condition())
       body.effects = random.chance(0.4) ? [] : [.when(rare, body.effects, [])]
@@ -147,7 +148,7 @@ extension Programs.Generator {
 
   private mutating func addHandlers(_ round: [Instruction], _ kind: Programs.Routine.Kind) {
     let program = completed([Instruction(.loop(nil), [round])])
-    // A role is a daemon only if it has one program, and that is a daemon.
+    // A role counts as a daemon only if it has exactly one program, and that program is a daemon.
     let isDaemon = design.roles[role!].routines.filter { $0.kind == .plain }.map(\.isDaemon) == [true]
     design.roles[role!].routines.append(
       Programs.Routine(program: program, isDaemon: isDaemon || kind == .shortHandlers, kind: kind))
@@ -164,7 +165,7 @@ extension Programs.Generator {
       first.body.effects = [.assign(.local(local), .cell(.argument(0)))]
     }
     acceptings = [.toLastAttempt, .toAnyAttempt]
-    // A change to the request's own local, which the reply shows, tells the threads apart.
+    // Changing the `@PerRequest` local and replying with its value reveals any mix-up between the threads.
     let own = Cell.local(Programs.Local.perRequest)
     let showsOwn = isConcurrent && context.hasPerRequestLocal && random.chance(0.6)
     var block =
@@ -183,7 +184,7 @@ extension Programs.Generator {
 }
 
 extension Programs.Routine {
-  /// A further thread of a multi-step handler.
+  /// Copies a multi-step handler to create an additional thread for it.
   fileprivate func copy(rank: Int) -> Self {
     func copy(_ statement: Programs.Instruction) -> Programs.Instruction {
       let result = Programs.Instruction(statement.kind, name: statement.name, statement.blocks.map { $0.map(copy) })

@@ -1,4 +1,4 @@
-/// Random terms, conditions and effects.
+/// Generates random terms, conditions and effects.
 extension Programs.Generator {
   typealias Cell = Programs.Cell
   typealias Term = Programs.Term
@@ -54,7 +54,7 @@ extension Programs.Generator {
     if hasVotes && random.chance(0.1) { return .votes(below: random.int(1...3)) }
     if hasCache && random.chance(0.25) { return .cached(key: random.pick([nil, 0, 0, 1])) }
     if design.hasStore && random.chance(0.15) { return .stored(key: random.int(0...1)) }
-    // The search drops no request of a field whose traffic is read.
+    // The search cannot drop a service's late requests if a property counts its messages.
     if isProperty && !design.services.isEmpty && design.goal != .lateRead && random.chance(0.1) {
       return .traffic(random.pick(design.services.indices))
     }
@@ -81,7 +81,7 @@ extension Programs.Generator {
     }
   }
 
-  /// A condition for a statement without a name.
+  /// A condition that reads only local variables, as an unnamed `If` or `While` requires.
   mutating func localCondition() -> Condition {
     let test = Condition.equal(.cell(ownLocal()), .constant(random.int(0...1)))
     if random.chance(0.2) { return .or(test, localCondition()) }

@@ -1,4 +1,4 @@
-/// Random programs.
+/// Generates the control flow of random programs.
 extension Programs.Generator {
   typealias Instruction = Programs.Instruction
 
@@ -41,7 +41,7 @@ extension Programs.Generator {
     return completed(program)
   }
 
-  /// The program of a thread, with the targets of its jumps and the names of its actions.
+  /// Completes a thread's program by choosing its jump targets and naming its actions.
   mutating func completed(_ program: [Instruction]) -> [Instruction] {
     var counts: [String: Int] = [:]
     func entitle(_ block: [Instruction], prefix: String) {
@@ -60,9 +60,10 @@ extension Programs.Generator {
     return program
   }
 
-  /// Gives each `Goto` a line of its own procedure or of one around it. Without such a line it becomes a `Return`.
+  /// Points each `Goto` at a line in its own procedure or an enclosing one. If there is no such line, the `Goto`
+  /// becomes a `Return`.
   ///
-  /// No jump enters a `ForEach` or Swift's `for`.
+  /// Jumps never enter a `ForEach` or a Swift `for` loop.
   private mutating func aimJumps(in block: [Instruction], around: [String], hasTargets: Bool = true) {
     func isClosed(_ statement: Instruction) -> Bool {
       switch statement.kind {

@@ -17,7 +17,7 @@ extension Programs.Graph {
     }
   }
 
-  /// For each title of a step that takes a late request, whether such steps change anything else.
+  /// For the steps that consume a late request, whether they change anything else, keyed by step title.
   var lateRequests: [String: Set<Bool>] {
     var changes: [String: Set<Bool>] = [:]
     for (state, edges) in zip(states, edges) {
@@ -38,7 +38,7 @@ extension Programs.Graph {
       }
   }
 
-  /// Whether the property "leads" holds, and would not if the servers were only fair as a whole.
+  /// Whether the property "leads" holds only because the servers are fair to each caller separately.
   private var needsFairnessToEachCaller: Bool {
     let claim = design.properties.first { $0.name == "leads" }!.claim
     guard design.isFairToEachCaller, !Programs.FairBehaviours(self, observed: []).violate(claim) else { return false }

@@ -5,10 +5,10 @@ extension Programs {
   struct Graph {
     typealias Edge = (step: Step, target: Int)
 
-    /// The most requests and replies that may be in flight together.
+    /// The maximum number of requests and replies in flight at once.
     private static let mostInService = 6
 
-    /// The results of `count`, which many models and runs ask for with the same arguments.
+    /// Caches the results of `count`, because many models and runs call it with the same arguments.
     private final class KnownCounts {
       struct Key: Hashable {
         var observed: Set<Observed>
@@ -29,7 +29,7 @@ extension Programs {
 
     var design: Design { interpreter.design }
 
-    /// Fails if there are more states than the limit, if the services fill up, or at an unwanted mistake.
+    /// Explores a design. Returns nil if it has too many states, too many messages in flight, or an unintended error.
     init?(_ design: Design, limit: Int) {
       interpreter = Interpreter(design)
       states = [interpreter.initial]
@@ -63,7 +63,7 @@ extension Programs {
       edges[node].allSatisfy { $0.step.fault == .crash } && !interpreter.mayStop(states[node])
     }
 
-    /// Whether a step makes a counter smaller than another one was.
+    /// Whether the counter `cell` after the step is smaller than the counter `other` before it.
     func lowers(_ cell: Cell, below other: Cell, from node: Int, by step: Step) -> Bool {
       var before = Evaluation(design, states[node])
       var after = Evaluation(design, step.state)
@@ -75,7 +75,7 @@ extension Programs {
       edges[node].filter { $0.step.title == title || fnmatch($0.step.title, title, 0) == 0 }
     }
 
-    /// What the steps and some conditions read from outside a process, in any state.
+    /// The ghost field and locals that any step, or any of the given conditions, reads from outside their process.
     func observed(by conditions: [Condition]) -> Set<Observed> {
       states.reduce(into: interpreter.usage.observed) { observed, state in
         var evaluation = Evaluation(design, state)
@@ -84,7 +84,8 @@ extension Programs {
       }
     }
 
-    /// How many states or orbits a search stores, if it drops all late requests of some services.
+    /// The number of states (or orbits, under symmetry) that a search stores if it drops the late requests of the
+    /// services in `dropping`.
     func count(observed: Set<Observed>, alive: Usage.Alive?, isSymmetric: Bool, dropping: [Int] = []) -> Int {
       let key = KnownCounts.Key(observed: observed, alive: alive, isSymmetric: isSymmetric, dropping: dropping)
       let count = knownCounts.values[key] ?? computeCount(for: key)

@@ -17,9 +17,9 @@ extension Programs {
     case expiry(key: Int)
   }
 
-  /// Computes the steps of states, and notes what they read.
+  /// Computes the steps that are enabled in a state, and records which variables they read.
   final class Interpreter {
-    /// A message that is being received, and the evaluation in which it has left its network or stays there.
+    /// A message that is being received, and the evaluation after its delivery. The message may also stay in flight.
     struct Delivery {
       var message: Message
       var evaluation: Evaluation
@@ -31,7 +31,7 @@ extension Programs {
     let design: Design
     var usage = Usage()
     var mistakes: Mistakes
-    /// The goals that some step has reached, and the jumps from within lines.
+    /// The goals that the steps have reached so far, and the kinds of jump that they have made from inside a line.
     var goals: Set<Goal> = []
     var jumps: Set<Jump> = []
     private var found: [Step] = []
@@ -99,7 +99,7 @@ extension Programs {
       }
     }
 
-    /// Adds a step, if the budget allows it, and returns whether it does.
+    /// Adds a step if the fault budget allows it, and returns whether the step was added.
     @discardableResult
     func add(_ name: String, _ arguments: [String], _ state: State, fault: Fault? = nil, agent: Agent? = nil) -> Bool {
       var state = state
@@ -155,7 +155,7 @@ extension Programs {
       evaluation.jump = nil
       evaluation.beginCrash()
       evaluation.run(role.onCrash)
-      // The interpreter does not model a counter that one effect makes largest twice.
+      // The interpreter does not model an effect that calls `makeLargest()` twice.
       if max(start.newCounters, evaluation.newCounters) > 1 { mistakes.note(isCertain: false) }
       for (index, local) in role.locals.enumerated() where !role.durable.contains(index) {
         evaluation.store(local.initial, in: .local(index))
@@ -235,7 +235,7 @@ extension Programs {
       }
       lose("lose", \.network, design.network, text)
       lose("drop", \.packets, design.packets, text)
-      // The documentation does not say how a trace names the server and the thread.
+      // The titles use wildcards, because the documentation does not say how a trace names the server and the thread.
       for (index, service) in design.services.enumerated() {
         func value(_ message: Message) -> String { service.kind == .service ? " \(message.values[0])*" : "" }
         lose("\(service.path): loss", \.requests[index], service.channel) { "\(caller($0))*→*\(value($0))" }

@@ -66,7 +66,8 @@ extension Programs {
       }
     }
 
-    /// The count is exact, unless late requests were dropped or several threads need a local; `Usage` says why.
+    /// Checks the state count. It must match exactly, unless late requests were dropped or several threads need the
+    /// same local variable (see `Usage`).
     private func countDifference(_ model: Model, _ result: Result) -> String? {
       let observed = observed(model)
       func count(_ alive: Usage.Alive?, dropping: [Int] = []) -> Int {
@@ -78,7 +79,8 @@ extension Programs {
       if result.distinct == least { return nil }
       let most =
         switch model.property.claim {
-        // For fairness the tool keeps more locals, and a bit that tells a renumbered step from stuttering.
+        // To check fairness, distcheck keeps more locals, and one bit that distinguishes a renumbered step
+        // from stuttering.
         case .eventually, .leadsTo: 2 * count(nil)
         // The documentation does not say at which lines the locals of an assertion are kept.
         case .always(.asserted): count(nil)

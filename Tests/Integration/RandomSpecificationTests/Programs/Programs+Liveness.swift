@@ -2,9 +2,9 @@ extension Programs {
   /// Looks for fair behaviours, with the algorithm of Emerson and Lei ("Modalities for Model Checking", 1987).
   struct FairBehaviours {
     private let graph: Graph
-    /// For each state, the first state that differs from it in nothing but a ghost that is left out.
+    /// Maps each state to the first state that is equal to it, ignoring the ghost field if nothing reads it.
     private let representatives: [Int]
-    /// For each state, the successors of each fair agent. A step that changes nothing and a fault do not count.
+    /// For each state, the successors of each fair agent. Faults and stuttering steps do not count.
     private let moves: [[Agent: Set<Int>]]
 
     init(_ graph: Graph, observed: Set<Observed>) {
@@ -18,7 +18,7 @@ extension Programs {
         edges.reduce(into: [:]) { moves, edge in
           let target = representatives[edge.target]
           guard let agent = edge.step.agent, graph.design.fairness(of: agent) != .none else { return }
-          // Renumbering can undo the change that a step makes.
+          // A step still counts as a change if renumbering its counters leads back to the same state.
           let changes = target != representatives[node] || edge.target == node && edge.step.state != graph.states[node]
           if edge.step.fault == nil && changes { moves[agent, default: []].insert(target) }
         }
@@ -38,7 +38,7 @@ extension Programs {
       }
     }
 
-    /// Whether a fair behaviour can go on from one of some states without ever reaching a goal.
+    /// Whether a fair behaviour can start in one of the given states and never reach a goal state.
     func avoid(from starts: [Int], _ isGoal: (Int) -> Bool) -> Bool {
       var reached: Set<Int> = []
       var pending = starts.map { representatives[$0] }

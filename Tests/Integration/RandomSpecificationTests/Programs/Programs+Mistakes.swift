@@ -1,7 +1,7 @@
 extension Programs {
-  /// Finds errors of the specification: a second reply, and a write to a local that an unnamed condition has read.
+  /// Detects two specification errors: replying twice, and writing a local that an unnamed `If` or `While` has tested.
   struct Mistakes {
-    /// For each role and thread, the locals of the unnamed conditions that lead to each statement.
+    /// For each role and thread, the locals that unnamed conditions test on the way to each statement.
     private let tested: [[[Instruction?: Set<Int>]]]
     /// A mistake is possible but not certain if the documentation leaves the case open, for example if the budget
     /// forbids the write.

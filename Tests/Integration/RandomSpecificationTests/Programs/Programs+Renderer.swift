@@ -1,7 +1,7 @@
 import Foundation
 
 extension Programs {
-  /// Writes a trial as a specification.
+  /// Renders a trial as the Swift source of a specification.
   struct Renderer {
     let trial: Trial
 

@@ -19,7 +19,7 @@ extension Programs.Code {
     return "var \(service.name) = \(value)"
   }
 
-  /// A `Serve`, an `Answer` or a `Handle`, from its second argument on.
+  /// Renders a `Serve`, an `Answer` or a `Handle`, starting at its second argument.
   func text(_ server: Programs.Server, fairness: String = "", concurrency: Int = 1) -> String {
     let service = design.services[server.service]
     let code = with(service.hasRequest ? "k.value" : "0")

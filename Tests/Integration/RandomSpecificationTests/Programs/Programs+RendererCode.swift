@@ -11,7 +11,7 @@ extension Programs.Sort {
     }
   }
 
-  /// The Swift that makes a value of this sort from a number.
+  /// A Swift expression that converts a number to a value of this type.
   func value(_ number: String) -> String {
     switch self {
     case .bounded: "Small(\(number))"
@@ -24,7 +24,7 @@ extension Programs.Sort {
     }
   }
 
-  /// The Swift that reads a variable of this sort as a number, or as a counter.
+  /// A Swift expression that reads a variable of this type as a number or a counter.
   func reading(_ variable: String) -> String {
     switch self {
     case .bounded: "\(variable).value"
@@ -201,7 +201,7 @@ extension Programs {
       }
     }
 
-    /// The closures of a guard and an effect. With a result, the effect returns a reply.
+    /// Renders the guard and effect closures. If `result` is given, the effect returns it as the reply.
     func closures(_ parameters: String, _ body: Body, result: Term? = nil) -> String {
       let condition = body.condition.map { "{ \(parameters) in \(text($0)) } then: " } ?? ""
       let reply = result.map { "\(body.effects.isEmpty ? "" : "; return ")Small(\(text($0)))" } ?? ""

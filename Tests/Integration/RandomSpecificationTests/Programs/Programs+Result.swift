@@ -11,7 +11,7 @@ extension Programs {
 
     var verdict: String
     var distinct: Int
-    /// The fields of which late requests were dropped.
+    /// The names of the service fields whose late requests were dropped.
     var dropped: [String]
     var error: String?
     /// The property that is violated, and its counterexample.
@@ -21,7 +21,7 @@ extension Programs {
     /// How many steps of a scenario were taken.
     var taken: Int?
 
-    /// The results of an output, by model.
+    /// Parses the command's JSON output into results, keyed by model name.
     static func results(in output: String) -> [String: Result] {
       output.split(separator: "\n").reduce(into: [:]) { results, line in
         guard let object = try? JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any] else { return }

@@ -7,7 +7,8 @@ extension Programs {
   }
 
   struct Thread: Hashable {
-    /// The continuation; the last frame comes first. Between steps it is empty, or it ends with a step or an `Either`.
+    /// The thread's remaining work, with the next frame at the end. Between steps, the stack is empty, or its next
+    /// frame is a step or an `Either`.
     var stack: [Frame] = []
     /// How many requests the current call has sent.
     var attempt = 0
@@ -31,7 +32,7 @@ extension Programs {
     var cache = Cache()
   }
 
-  /// What the store has for a key. The value 0 stands for none.
+  /// The store's entry for a key. A value of 0 means that the key is absent.
   struct Entry: Hashable {
     var value = 0
     var version = 0
@@ -61,7 +62,7 @@ extension Programs {
 
   struct Cache: Hashable {
     var content = Snapshot()
-    /// The list that is in flight.
+    /// The reply to a list request, while it is in flight.
     var list: Snapshot?
     var isSynced = false
     var isWatching = false
@@ -71,16 +72,16 @@ extension Programs {
     /// Requests of a call that accepts any reply have this number.
     static let unnumbered = -1
 
-    /// Empty for a plain message; sender and receiver for a packet; role, identity, thread, service and target
-    /// for a call.
+    /// The message's route. It is empty for a plain message, holds the sender and receiver for a packet, and holds the
+    /// role, identity, thread, service and target for a call.
     var link: [Int] = []
     /// The payload. Its third value, if any, is a counter.
     var values: [Int]
-    /// The number of a request, which its reply repeats. It is 0 once nobody can wait for it.
+    /// The request number, which the reply also carries. It becomes 0 once no caller can be waiting for the reply.
     var number = 0
-    /// The age of the connection: 0 if it is open, 1 if it was closed last, and so on.
+    /// The age of the connection: 0 if it is open, 1 for the most recently closed connection, and so on.
     var age = 0
-    /// Whether it is a leased put whose sender has crashed since. Only a store with holders notes that.
+    /// Whether this is a leased put whose sender has since crashed. It is set only if the store tracks lease holders.
     var isOrphan = false
 
     var service: Int { link[3] }
@@ -98,7 +99,7 @@ extension Programs {
     var requests: [[Message]] = []
     var replies: [[Message]] = []
     var jobs: [Int] = []
-    /// The two keys of the store, and then their entries from before the last change, unless it has a history.
+    /// The entries for the store's two keys. In a store without a history, the two previous entries follow them.
     var entries: [Entry] = []
     var changes: [Change] = []
     /// The revision of the last change that the store no longer keeps.
@@ -116,7 +117,7 @@ extension Programs {
       processes.change { $0.change { $0.threads.change(change) } }
     }
 
-    /// Changes the requests and replies, also the requests that handlers hold.
+    /// Applies a change to every request and reply, including the requests that handlers are processing.
     mutating func changeCalls(_ change: (inout Message) -> Void) {
       requests.change { $0.change(change) }
       replies.change { $0.change(change) }
@@ -161,7 +162,7 @@ extension PlainTransport {
   }
 }
 
-/// Canonical forms.
+/// Converts states to their canonical form.
 extension Programs.Design {
   typealias State = Programs.State
 
@@ -192,7 +193,7 @@ extension Programs.Design {
     state.compacted = change(state.compacted)
   }
 
-  /// The counters of a state and `Counter()`, in their order.
+  /// The distinct counter values in a state, in ascending order. They always include 0, the value of `Counter()`.
   func counters(in state: State) -> [Int] {
     var copy = state
     var found = Set([0])
@@ -200,7 +201,7 @@ extension Programs.Design {
     return found.sorted()
   }
 
-  /// The state with ranks for counters, and the view applied.
+  /// Replaces each counter with its rank, and applies the view.
   func canonical(_ state: State) -> State {
     var result = state
     let ranks = counters(in: state)
@@ -211,7 +212,7 @@ extension Programs.Design {
     return result
   }
 
-  /// The state with requests and closed connections renumbered, and messages for nobody dropped.
+  /// Renumbers requests and closed connections, and drops the messages that no process can receive.
   func tidied(_ state: State) -> State {
     guard !services.isEmpty else { return state }
     var result = state
@@ -235,7 +236,7 @@ extension Programs.Design {
     return result
   }
 
-  /// The states that differ from a state by an exchange of clients, and the state itself.
+  /// All states that result from permuting the clients, including the state itself.
   func orbit(of state: State) -> [State] {
     var orders: [[Int]] = [[]]
     for _ in 0..<clients {

@@ -1,5 +1,5 @@
 extension Programs.Evaluation {
-  /// The values of a request. For the store they are key, value, version, kind and test.
+  /// Evaluates a request's payload. A store request holds a key, a value, a version, an operation and a precondition.
   mutating func request(of call: Programs.Call) -> [Int] {
     guard let operation = call.operation else { return [value(call.request)] }
     let stored = operation.kind == .put || operation.kind == .lease ? value(call.request) % 2 + 1 : 0
@@ -8,7 +8,7 @@ extension Programs.Evaluation {
     return [operation.key, stored, version, operation.kind.rawValue, operation.test.rawValue]
   }
 
-  /// Gives a key of the store a value, or deletes it.
+  /// Writes a value to a key in the store. Writing 0 deletes the key.
   mutating func write(_ value: Int, to key: Int, isLeased: Bool = false) {
     let old = state.entries[key].withoutLease
     guard value != 0 || old.value != 0 else { return }
@@ -55,7 +55,7 @@ extension Programs.State {
   }
 }
 
-/// The key-value store. A reply consists of a value, a success flag and a version.
+/// Interprets the key-value store. A reply consists of a value, a success flag and a version.
 extension Programs.Interpreter {
   func addStore(_ action: Int, _ start: Evaluation) {
     let name = design.actions[action].name
@@ -89,7 +89,8 @@ extension Programs.Interpreter {
     for key in 0...1 where entries[key].isLeased && start.state.holders[key] == nil {
       var evaluation = start
       evaluation.write(0, to: key)
-      // A late request would count only with a `CallAll` of the store, which no design has.
+      // A late request could count as a renewal only if it came from a `CallAll` to the store,
+      // which is never generated.
       let isRenewed = start.state.requests[service].contains {
         $0.number != 0 && $0.key == key && $0.kind == .lease && $0.succeeds(on: entries)
       }

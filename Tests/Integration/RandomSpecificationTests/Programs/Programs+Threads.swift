@@ -1,4 +1,4 @@
-/// The steps of a thread.
+/// Computes the steps that a thread can take.
 extension Programs.Interpreter {
   typealias Evaluation = Programs.Evaluation
   typealias Message = Programs.Message
@@ -26,7 +26,7 @@ extension Programs.Interpreter {
           }
           if routine.kind == .shortHandlers && request.number != 0 {
             var crashing = evaluation
-            // The closure calculates the reply, although that is not sent.
+            // The closure still computes the reply, even though the crash prevents it from being sent.
             _ = crashing.value(server.result!)
             let title = step.title + ": crash before reply"
             if delivery?.fault == nil {
@@ -141,7 +141,7 @@ extension Programs.Design {
 
   fileprivate func hasServe(of service: Int) -> Bool { !serves(of: service).isEmpty }
 
-  /// Whether a request goes to the first idle thread of a handler, and not to any.
+  /// Whether a request always goes to the handler's first idle thread, rather than to an arbitrary one.
   fileprivate func hasInterchangeableThreads(_ routine: Programs.Routine, in role: Int) -> Bool {
     let oneStepHandlers = roles.flatMap(\.routines).filter { $0.kind == .shortHandlers }.flatMap { $0.program[0].all }
     func isFairToEachCaller(_ service: Int) -> Bool {

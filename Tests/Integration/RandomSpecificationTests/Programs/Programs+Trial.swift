@@ -11,11 +11,11 @@ extension Programs {
     var titles: [String] = []
     /// A condition that is true after the steps.
     var check = Condition.always
-    /// A further step, which is not enabled.
+    /// The title of a final step that must not be enabled.
     var impossible: String?
   }
 
-  /// The design of a seed, its states, and the models and scenarios that are run on it.
+  /// One test case: the design generated from a seed, its state graph, and the models and scenarios to run on it.
   struct Trial {
     private static let sizes = 12...400
 
@@ -27,14 +27,15 @@ extension Programs {
 
     init(seed: Int) { self.init(seed: seed) { _ in true } }
 
-    /// Takes the first design of a seed that fits and is wanted.
+    /// Generates designs from the seed until one is suitable and satisfies `isWanted`.
     init(seed: Int, where isWanted: @escaping (Design) -> Bool) {
-      // Seeds begin at different attempts, so that designs of each size have seeds that find them at once.
+      // Later attempts give smaller designs. Varying the first attempt by seed lets some seeds find
+      // a small design at once.
       let designs = ((seed / 1000 % 16)...).lazy.map { Generator(seed: seed, attempt: $0).design }
       graph = designs.compactMap { isWanted($0) ? Self.graph(of: $0) : nil }.first { _ in true }!
       design = graph.design
       alive = graph.interpreter.usage.alive()
-      // Each service is just large enough, so that a step that cannot happen would overflow it.
+      // Give each service the smallest sufficient capacity, so that it overflows if distcheck takes an impossible step.
       for index in design.services.indices {
         design.services[index].channel.capacity = graph.states.reduce(1) { max($0, room(for: index, in: $1)) }
       }
@@ -65,7 +66,8 @@ extension Programs {
       return design.services[service].kind == .service ? requests + replies : max(requests, replies, held, targets)
     }
 
-    /// The graph of a design, if it has a fitting size, reaches its goal, and uses all its fields.
+    /// Returns the design's state graph, or nil unless it has a suitable size, reaches its goal and
+    /// uses all its channels.
     static func graph(of design: Design) -> Graph? {
       guard let graph = Graph(design, limit: sizes.upperBound), sizes.contains(graph.states.count) else { return nil }
       var lists = [(design.network, \State.network), (design.packets, \.packets)]
@@ -83,7 +85,7 @@ extension Programs {
       var scenario = Scenario(name: name)
       var node = 0
       for _ in 0..<random.int(1...14) {
-        // A title with `*` can stand for more steps in a scenario than it does here.
+        // A title with the wildcard `*` can match more steps in a scenario than it does here.
         let edges = graph.edges[node].filter { !stumbles || !$0.step.title.contains("*") }
         guard !edges.isEmpty else { break }
         let edge = random.pick(edges)
@@ -93,7 +95,8 @@ extension Programs {
       let values = Shared.plain.map { Condition.equal(.cell(.shared($0)), .constant(graph.states[node].shared[$0])) }
       scenario.check = .and(values[0], values[1])
       guard stumbles else { return scenario }
-      /// In a scenario, a name without arguments stands for all steps of its action, and one without `#` for any thread.
+      /// Whether a title in a scenario matches a step. A title without arguments matches every instance of its action,
+      /// and a title without `#` matches every thread.
       func names(_ title: String, _ step: Step) -> Bool {
         let shared = step.title.replacing(/#[2-4]/, with: "")
         return step.title.hasPrefix(title + "(") || shared == title || shared.hasPrefix(title + "(")

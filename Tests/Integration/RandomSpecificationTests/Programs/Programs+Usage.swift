@@ -1,12 +1,14 @@
 extension Programs {
-  /// What the reachable steps read and write. It tells which locals are dead where.
+  /// Records what the reachable steps read and write, to predict which local variables are dead at each line.
   ///
-  /// The search resets a local where it is dead at the lines of all threads. If a step needs a local that was reset,
-  /// the local becomes alive at the line of the thread that takes the step. So the result can depend on the order in
-  /// which random walks meet the steps. Let two threads read a local at the lines A and B, but only while both are
-  /// there. The local becomes alive at the line that is tried first, and stays dead at the other.
+  /// The search resets a local if it is dead at the current line of every thread. If a step needs a local that was
+  /// reset, the local becomes live at the line of the thread that takes the step. The result can therefore depend on
+  /// the order in which random walks find the steps. Suppose that two threads read a local at lines A and B, but only
+  /// while both threads are at those lines. The local becomes live at whichever line is tried first, and stays dead at
+  /// the other.
   ///
-  /// Hence there are two bounds, which hold for every order. They are equal for a local that only one thread needs.
+  /// This type therefore computes a lower and an upper bound that hold for every order. The bounds are equal for a
+  /// local that only one thread needs.
   struct Usage {
     struct Place: Hashable {
       var role: Int
@@ -16,7 +18,7 @@ extension Programs {
       var hasCrashed: Bool
     }
 
-    /// The locals that are alive while the threads of a process are at some places.
+    /// Maps the positions of a process's threads to the locals that are live there.
     typealias Alive = [[Place]: Set<Int>]
 
     private struct Move: Hashable {
@@ -37,7 +39,7 @@ extension Programs {
       }
     }
 
-    /// Notes a step that the budget allows, or a guard that was false.
+    /// Records the reads and writes of a step that the fault budget allows, or the reads of a guard that was false.
     mutating func note(_ evaluation: Evaluation, thread: Int, isTaken: Bool) {
       let role = evaluation.role
       let from = Self.places(of: evaluation.before.processes[role][evaluation.identity], role: role)
@@ -46,7 +48,7 @@ extension Programs {
       moves.insert(Move(thread: thread, from: from, to: to, read: evaluation.read, written: evaluation.written))
     }
 
-    /// The locals that some step could make alive at each place.
+    /// The locals that some step could make live at each position in the program.
     private func possible() -> [Place: Set<Int>] {
       var alive: [Place: Set<Int>] = [:]
       while true {
@@ -69,7 +71,8 @@ extension Programs {
       while true {
         let known = least
         for move in moves { least[move.from]!.formUnion(known[move.to]!.subtracting(move.written).union(move.read)) }
-        // If only one of the places can keep a needed local, it does so wherever the other threads are.
+        // If only one thread's position can keep a needed local live, the local is live there wherever the
+        // other threads are.
         for (places, locals) in least {
           for local in locals {
             let keepers = places.filter { possible[$0]?.contains(local) == true }

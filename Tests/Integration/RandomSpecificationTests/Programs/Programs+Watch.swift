@@ -1,5 +1,5 @@
 extension Programs.State {
-  /// The entries of the store from before some of its last changes.
+  /// The store's contents before its last `count` changes.
   fileprivate func snapshot(before count: Int) -> Programs.Snapshot {
     var result = entries.prefix(2).map(\.withoutLease)
     for change in changes.suffix(count).reversed() { result[change.key] = change.old }
@@ -7,7 +7,7 @@ extension Programs.State {
   }
 }
 
-/// The steps of a `Watch`.
+/// Computes the steps of a `Watch`.
 extension Programs.Interpreter {
   func addWatch(_ name: String, event: [Programs.Effect], listed: [Programs.Effect], _ start: Evaluation) {
     var start = start

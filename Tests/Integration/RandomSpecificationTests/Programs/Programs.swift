@@ -1,4 +1,4 @@
-/// The oracle for roles, calls, ghosts, counters, views and scenarios. It knows them from the documentation only.
+/// A reference implementation of roles, calls, ghosts, counters, views and scenarios, based only on the documentation.
 enum Programs {}
 
 extension Programs {
@@ -6,7 +6,7 @@ extension Programs {
   enum Sort {
     /// These hold 0, 1 or 2. A flag holds 0 or 1. An optional holds 0 for nil, and 3 for a reply of 0.
     case bounded, flag, hue, optional, integer
-    /// An integer that only grows, and of which only the parity is read. A view reduces it to its parity.
+    /// An integer that only grows. The code reads only its parity, so a view can reduce it to 0 or 1.
     case parity
     /// These hold any natural number. An optional counter holds -1 for nil.
     case counter, optionalCounter
@@ -15,7 +15,7 @@ extension Programs {
 
     var isCounter: Bool { self == .counter || self == .optionalCounter }
 
-    /// What a variable holds after it was given a number.
+    /// The value that a variable of this type holds after `value` is assigned to it.
     func fit(_ value: Int) -> Int { self == .flag ? value % 2 : value }
   }
 
@@ -37,7 +37,7 @@ extension Programs {
 
   /// The indices of the locals that are not among `Role.locals`.
   enum Local {
-    /// Only the first thread of a role uses these two.
+    /// Only a role's first thread uses `cursor` and `votes`.
     static let cursor = -1
     static let votes = -2
     static let perRequest = -3
@@ -48,30 +48,30 @@ extension Programs {
   indirect enum Cell {
     case shared(Int), local(Int), argument(Int)
     case entry(Term)
-    /// The version of a key in the cache, or else the revision of the cache.
+    /// The cached version of a key, or the cache's revision if `key` is nil.
     case cachedVersion(key: Int?)
   }
 
-  /// What can be asked about a process from outside.
+  /// A condition on a process that code outside the process can test.
   enum Question {
     case isAt(String), isDone, hasCrashed
     case has(local: Int, value: Int)
   }
 
-  /// A number from 0 to 2.
+  /// An expression whose value is 0, 1 or 2.
   indirect enum Term {
     case constant(Int), cell(Cell), sum(Term, Term)
     /// The number of a role's processes for which the question is true. `usesSets` chooses between
     /// two ways to write it.
     case census(role: Int, Question, usesSets: Bool)
     case ordinal, spread
-    /// The current element of the cursor, and the value of a key of the store.
+    /// `current` is the current element of a `ForEach`, and `stored` is the store's value for a key.
     case current, stored(key: Int)
-    /// How many of the collected replies are less than a number.
+    /// The number of collected replies whose value is less than `below`.
     case votes(below: Int)
     /// How many requests and replies of a service are in flight.
     case traffic(Int)
-    /// The value of a key in the cache, or else how many keys have one.
+    /// The cached value of a key, or the number of cached keys if `key` is nil.
     case cached(key: Int?)
   }
 
@@ -79,7 +79,7 @@ extension Programs {
     case equal(Term, Term), less(Term, Term), older(Cell, Cell)
     case not(Condition), and(Condition, Condition), or(Condition, Condition)
     case owns, always, isSynced
-    /// Elements are left in the cursor.
+    /// Whether the `ForEach` cursor has any elements left.
     case hasNext
     /// The invariant formed by all `Assert`s with this name.
     case asserted(String)
@@ -87,21 +87,22 @@ extension Programs {
 
   indirect enum Effect {
     case assign(Cell, Term)
-    /// A change in place, which reads the variable: the next value, or `advance()`.
+    /// Updates a variable in place: a number moves to its next value, and a counter becomes the largest.
     case turn(Cell)
     case copy(Cell, from: Cell, isNext: Bool)
     case clearCounter
     case when(Condition, [Effect], [Effect])
     /// Sets the entries of the map in a loop over a range of `Bounded`.
     case fill(end: Term, isClosed: Bool, Int)
-    /// Sends the message with that many values, if there is room.
+    /// Sends a message with the given number of payload values, if the network has room.
     case send(payloads: Int, Term, counter: Cell?)
-    /// Sends a packet to the owner or else to the sender, or to all others, if there is room.
+    /// Sends a packet if the network has room. With `toAll`, it goes to all other clients. Otherwise it goes to the
+    /// owner, or to the sender itself if there is no owner.
     case post(Term, toAll: Bool)
     case claim, release, disconnect
-    /// Adds a job if there is room, or else removes all.
+    /// Adds a job, or clears the collection of jobs if it is full.
     case push(Term)
-    /// Makes the current element of the cursor the owner.
+    /// Sets the state's `owner` to the current element of the `ForEach`.
     case appoint
     /// These change the store without a call.
     case put(key: Int, Term), compact
@@ -135,7 +136,7 @@ extension Programs {
   struct Server {
     var service: Int
     var body: Body
-    /// Nil for the first step of a multi-step handler.
+    /// The value to reply with, or nil for the first step of a multi-step handler.
     var result: Term?
     var isFaulty = false
   }
@@ -148,7 +149,7 @@ extension Programs {
     var reply: [Effect]
     var timeout: [Effect]
     var targets = Targets.fixed(0)
-    /// Nil unless it is a `CallAll`.
+    /// The replies that a `CallAll` waits for, or nil for a plain `Call`.
     var quorum: Quorum?
     var deduplicates = true
     var reconnects = false
@@ -172,7 +173,7 @@ extension Programs {
 
     var kind: Kind
     let name: String?
-    /// The name of its action.
+    /// The name of the action that runs this statement.
     var title = ""
     var blocks: [[Instruction]]
 
@@ -192,7 +193,7 @@ extension Programs {
     func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
   }
 
-  /// The type of a role's identities. Only clients are interchangeable, own things and send packets.
+  /// The type of a role's identities. Only clients are interchangeable, can be the state's `owner`, and send packets.
   enum Family: String { case client = "Client", server = "Server", single = "Single" }
   enum Fairness { case none, weak, strong }
   enum Crashes { case never, anywhere, restarting }
@@ -204,7 +205,7 @@ extension Programs {
     var program: [Instruction]
     var isDaemon = false
     var kind = Kind.plain
-    /// How many threads of the same handler come before it.
+    /// The index of this thread among the threads of the same handler.
     var rank = 0
   }
 
@@ -221,7 +222,7 @@ extension Programs {
     /// The initial value of the first local variable, as set by `Processes { id in … }`.
     var given: Term?
     var keepsInitialLocals = false
-    /// The services that it answers.
+    /// The indices of the services that this role answers.
     var served: Set<Int> = []
     var watches = false
 
@@ -244,7 +245,7 @@ extension Programs {
   struct Property {
     enum Claim {
       case always(Condition)
-      /// A step never makes the first counter smaller than the second was before.
+      /// After every step, the first counter is at least as large as the second counter was before the step.
       case step(Cell, Cell)
       case eventually(Condition), leadsTo(Condition, Condition)
     }
@@ -257,7 +258,7 @@ extension Programs {
     var capacity: Int
   }
 
-  /// A field that takes calls. Only the first can be a `Service`, and only the last a `Store`.
+  /// A state field that receives calls. In a design, only the first can be a `Service`, and only the last a `Store`.
   struct Service {
     enum Kind { case service, method, store }
     var name: String
@@ -266,9 +267,9 @@ extension Programs {
     var target = Family.single
     /// The role that handles a method.
     var role: Int?
-    /// The roles that call it.
+    /// The roles that call this service.
     var callers: Set<Int> = []
-    /// Where the type is `Void`, the interpreter sends 0.
+    /// Whether requests and replies carry a value. If not, their type is `Void`, and the interpreter sends 0.
     var hasRequest = true
     var hasReply = true
 
@@ -289,7 +290,7 @@ extension Programs {
 
   enum Feature: CaseIterable {
     case ghost, view, map, counters, owner, clocks, asymmetry, staleReads
-    /// `ForEach` runs over the jobs, or else over clients.
+    /// With `jobs`, a `ForEach` iterates over the jobs. With `peers`, it iterates over clients.
     case jobs, peers
   }
 
@@ -311,7 +312,7 @@ extension Programs {
     var network: Channel?
     var packets: Channel?
     var services: [Service] = []
-    /// How many changes the store keeps. It is 0 unless that is a `WatchedStore`.
+    /// The number of past changes that a `WatchedStore` keeps, or 0 for a plain `Store`.
     var history = 0
     /// Whether the store has `expiry: .whenHolderIsDown`.
     var hasHolders = false

@@ -2,18 +2,18 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Random specifications with roles, each checked by the executable and by an interpreter that shares nothing with it.
+/// Checks random specifications with roles, and compares the executable's results with an independent interpreter's.
 ///
 /// Environment variables select what runs:
-/// - `DISTCHECK_RANDOM_SEED` and `DISTCHECK_RANDOM_COUNT`: the first seed, and how many are run, by default one;
-/// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets each specification that differs.
+/// - `DISTCHECK_RANDOM_SEED` and `DISTCHECK_RANDOM_COUNT`: the first seed, and the number of seeds (one by default);
+/// - `DISTCHECK_RANDOM_KEEP`: a folder in which to save each specification whose results differ.
 ///
-/// Without a seed, the tests take `fixedSeeds`, and more at a higher `Scale`.
+/// Without a seed, the tests use `fixedSeeds`, plus further seeds at a higher `Scale`.
 @Suite(.timed) struct RandomProgramTests {
   /// A few seeds that together cover every feature; see `ProgramCoverage`.
   ///
-  /// CI checks only the first in the optimised build. It has a budget, and late requests that are dropped. It has no
-  /// view, which would rule out the transition cache.
+  /// CI uses the optimised build only for the first seed. Its design has a fault budget, and late requests that are
+  /// dropped. It has no view, which would rule out the transition cache.
   static let fixedSeeds = [
     225910, 8092, 8595, 9176, 9485, 9536, 9744, 10155, 43567, 44177, 44895, 47035, 50057, 117720, 219888, 459455,
   ]
@@ -54,7 +54,7 @@ import Testing
     }
   }
 
-  /// A service takes long to translate, and a reduced search applies no view.
+  /// Skips designs with services, which are slow to translate, and designs with views, which a reduced search ignores.
   @Test(.needs(.z3)) func reducedSearchAgreesWithTheInterpreter() async throws {
     var remaining = 1 + Scale.factor / 5
     for seed in Self.seeds where remaining > 0 {

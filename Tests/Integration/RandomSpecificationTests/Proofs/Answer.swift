@@ -1,10 +1,10 @@
 import Foundation
 
-/// The executable's result for one model: an object of its JSON, from a search or from a proof.
+/// The JSON object that a search or a proof prints for one model.
 struct Answer {
   let json: [String: Any]
 
-  /// The answers in an output, by model.
+  /// Parses the command's JSON output into answers, keyed by model name.
   static func all(in output: String) -> [String: Answer] {
     var answers: [String: Answer] = [:]
     for line in output.split(separator: "\n") {
@@ -34,7 +34,7 @@ struct Answer {
 
   var generatedStates: Int { json["generatedStates"] as? Int ?? -1 }
 
-  /// The declared properties. The entry for deadlocks is left out, since a property may have its name.
+  /// The declared properties. The built-in deadlock check is left out, because a property may also be named "deadlock".
   var properties: [(name: String, json: [String: Any])] {
     (json["properties"] as? [[String: Any]] ?? []).filter { $0["kind"] as? String != "deadlock" }
       .map { ($0["name"] as? String ?? "", $0) }

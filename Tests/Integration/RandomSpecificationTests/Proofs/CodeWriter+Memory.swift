@@ -1,4 +1,4 @@
-/// The idioms that allocate memory, or that reach the same memory in two ways.
+/// Generates code that allocates memory, or that accesses the same memory through two aliases.
 extension CodeWriter {
   /// An array of numbers. It may be empty, and its length may depend on the state.
   mutating func list(_ depth: Int) -> String {
@@ -30,7 +30,7 @@ extension CodeWriter {
     depth > 0 ? list(depth - 1) : literal(count: random.int(2...3))
   }
 
-  /// An array of exactly that many numbers. The constant among them keeps them from being all equal.
+  /// Generates an array of `count` numbers. If there are several, one is a constant, so that they are not always equal.
   mutating func literal(count: Int, depth: Int = 0) -> String {
     var elements = [number(depth)]
     if count > 1 { elements.append("\(random.int(-2...7))") }
@@ -38,7 +38,7 @@ extension CodeWriter {
     return bind("[Int]", "[\(elements.shuffled(using: &random).joined(separator: ", "))]")
   }
 
-  /// A write to a copy, which must not show in the original.
+  /// Generates a write to a copy of an array, which must not affect the original.
   mutating func copyOnWrite(_ depth: Int) -> String {
     let old = literal(count: 2, depth: depth)
     let index = residue(stateNumber(), 2)
@@ -60,7 +60,7 @@ extension CodeWriter {
     return "\(bind("Span<Int>", "\(chosen).span"))[\(residue(stateNumber(), 2))]"
   }
 
-  /// A variable that a closure changes.
+  /// Generates a variable and a closure that modifies it.
   mutating func capturedVariable(_ depth: Int) -> String {
     let start = number(depth)
     let total = newName("total")
@@ -71,8 +71,8 @@ extension CodeWriter {
     return total
   }
 
-  /// A copy of a map that must survive a change of the original. `distcheck` removes copies that it
-  /// considers unnecessary.
+  /// Generates code that copies a map and then changes the original. distcheck removes copies that it considers
+  /// unnecessary, and must keep this one.
   mutating func copyBeforeChange() -> String {
     let value = stateNumber()
     let slot = bind("Slot", "Slot(\(residue(stateNumber(), 8)))")
@@ -86,7 +86,7 @@ extension CodeWriter {
   }
 }
 
-/// Lines of Swift between a line that opens a brace and one that closes it.
+/// Indents lines of Swift, and wraps them in an opening and a closing line.
 func block(_ opening: String, _ lines: [String], closing: String = "}") -> [String] {
   [opening] + lines.map { "  \($0)" } + [closing]
 }

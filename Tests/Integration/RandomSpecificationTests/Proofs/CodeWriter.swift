@@ -1,7 +1,7 @@
 /// Writes the bodies of guards, effects and properties. The code never traps, in any state.
 ///
-/// Each intermediate value gets a `let` with a type, because Swift takes long to infer the types of nested arithmetic.
-/// So the methods return a name or another simple expression, and collect the statements that it needs.
+/// Each intermediate value gets a `let` with a type, because Swift is slow to infer the types of nested arithmetic. So
+/// the methods return a name or another simple expression, and collect the statements that it needs.
 struct CodeWriter {
   var random: RandomSource
   private let parts: [StatePart]
@@ -11,7 +11,7 @@ struct CodeWriter {
   private(set) var used: Set<String> = []
   /// The statements of the body that is being written.
   var statements: [String] = []
-  /// Whether that body has a node `n` beside the state `s`.
+  /// Whether the current body has a node parameter `n` in addition to the state `s`.
   private var hasNode = false
   private var nameCount = 0
 
@@ -20,7 +20,7 @@ struct CodeWriter {
     self.parts = parts
   }
 
-  /// The statements that `write` collects, and then the statement that it returns.
+  /// Returns the statements that `write` emits, followed by the statement that `write` returns.
   mutating func body(hasNode: Bool = false, _ write: (inout CodeWriter) -> String) -> [String] {
     let outerStatements = statements
     let outerHasNode = self.hasNode
@@ -61,7 +61,7 @@ struct CodeWriter {
     bind("Int", random.pick(parts.flatMap { $0.numbers + (hasNode ? $0.numbersOfNode : []) }))
   }
 
-  /// The remainder of a number, from 0 to `count - 1`.
+  /// Generates an expression that reduces a number to the range `0..<count`.
   mutating func residue(_ number: String, _ count: Int) -> String { bind("Int", "abs(\(number)) % \(count)") }
 
   /// - Parameter depth: How deeply idioms are nested. Up to 3, no number comes near an overflow.

@@ -13,7 +13,7 @@ enum Idiom {
     case literal, staticArray, returned, appended, mapped, sorted
   }
 
-  /// Every idiom, by the name that `CodeWriter.used` has for it.
+  /// The names of all idioms, as they appear in `CodeWriter.used`.
   static let all = Set(
     Number.allCases.map { "\($0)" } + Condition.allCases.map { "\($0)" } + List.allCases.map { "\($0)" })
 }

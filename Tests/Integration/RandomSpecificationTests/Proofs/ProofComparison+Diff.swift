@@ -1,9 +1,9 @@
 extension ProofComparison {
-  /// `diff` says "the same" exactly where two versions have the same initial states and the same steps.
+  /// `diff` must report "the same" if and only if two versions have the same initial states and the same steps.
   mutating func compareVersions(of specifications: [ProofSpecification]) async throws {
     try write(specifications, .second, to: Self.secondFile)
     let cases = specifications.flatMap { specification in
-      // A stricter guard can only take steps away. So if as many steps remain, they are the same ones.
+      // A stricter guard can only remove steps, so equal step counts mean that the steps are the same.
       let steps = [.opposites, .otherGuard].map { (role: ProofSpecification.Role) in
         plain[specification.model(role)]?.generatedStates
       }
@@ -15,7 +15,8 @@ extension ProofComparison {
     let outcome = try await command.run(
       ["diff", Self.firstFile, Self.secondFile, "--optimize", "never"] + cases.flatMap { ["--model", $0.model] }
         + Self.timeout)
-    // `diff` has no JSON. Each model has a line that begins with its name, and indented lines after it.
+    // `diff` has no JSON output. For each model, it prints a line that starts with the name,
+    // followed by indented lines.
     let lines = outcome.output.split(separator: "\n")
     for (specification, model, isSame) in cases {
       guard let start = lines.firstIndex(where: { $0.hasPrefix("\(model):") }) else {

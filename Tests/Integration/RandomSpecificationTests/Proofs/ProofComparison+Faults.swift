@@ -1,7 +1,7 @@
 extension ProofComparison {
   private typealias Faults = ProofSpecification.Faults
 
-  /// `--fewest-faults` finds what a search under each budget finds, alone and within a budget of the command line.
+  /// Checks `--fewest-faults`, with and without `--faults`, against a separate search for each fault budget.
   mutating func compareFewestFaults(of specification: ProofSpecification) async throws {
     guard specification.faultInvariant != nil else { return }
     let model = specification.model(.faults)
@@ -23,7 +23,7 @@ extension ProofComparison {
       if Set(given) != Set(right) || (answer.verdict == "holds") != right.isEmpty {
         differs(specification, model, run, "fewest faults", "\(right) is right, not \(given) (\(answer.verdict))")
       } else if right.isEmpty {
-        // The verdict names the faults that it covers, and these must break nothing.
+        // The verdict states the fault budget that it covers, so no search within that budget may find a violation.
         let covered = faults["budget"] as? String ?? "any"
         let breaksAtAll = plain[model]?.verdict == "violated"
         if breaking.contains(where: { Self.allows(covered, $0) }) || covered == "any" && breaksAtAll {
@@ -35,7 +35,7 @@ extension ProofComparison {
     }
   }
 
-  /// Whether a budget allows that many faults. The budget is `any`, or a text that `--faults` takes.
+  /// Whether a fault budget allows the given faults. The budget is `any`, or is written as for `--faults`.
   private static func allows(_ budget: String, _ faults: Faults) -> Bool {
     if let total = budget == "any" ? .max : Int(budget) { return faults.crash + faults.loss <= total }
     func limit(_ kind: String) -> Int {

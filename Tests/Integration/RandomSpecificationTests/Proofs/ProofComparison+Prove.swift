@@ -1,7 +1,8 @@
 import TestSupport
 
 extension ProofComparison {
-  /// `prove` may leave a property undecided, or refuse it with a line. What it does decide must be right.
+  /// `prove` may leave a property undecided, or refuse it and name a source line. Every verdict
+  /// that it gives must be right.
   mutating func compareProof(of specification: ProofSpecification) async throws {
     let model = specification.model(.claims)
     let bound = specification.bound == 1 ? [] : ["--bound", "\(specification.bound)"]
@@ -58,7 +59,7 @@ extension ProofComparison {
     return lacksLine ? "refused without a line" : nil
   }
 
-  /// For each property that `prove` is asked about, whether the plain search violates it.
+  /// For each property given to `prove`, whether an ordinary search finds a violation.
   private func violations(of specification: ProofSpecification) -> [(name: String, isViolated: Bool)] {
     let opposites = plain[specification.model(.opposites)]?.verdicts ?? [:]
     var violations = specification.invariants.flatMap(\.names).map { (name: $0, isViolated: opposites[$0] == "holds") }

@@ -3,14 +3,15 @@ extension ProofComparison {
     ["--threads", "1"], ["--threads", "2", "--symmetry"], ["--threads", "2"], ["--threads", "1", "--symmetry"],
   ]
 
-  /// A reduced search gives the verdict of the plain one, or is refused with a line.
+  /// A reduced search must give the same verdict as an unreduced one, or be refused with an error
+  /// that names a source line.
   mutating func compareReductions(of specification: ProofSpecification) async throws {
     let ways = Self.reductions.filter { specification.isSymmetric || !$0.contains("--symmetry") }
     for model in reducedModels(of: specification) {
       reductionTurn += 1
       for way in isThorough ? ways : [ways[reductionTurn % ways.count]] {
         let options = ["--reduce", "--analyze-first"] + way
-        // A refusal ends the command, so each model has a command of its own.
+        // Each model runs separately, because the command exits as soon as it refuses one.
         let (answers, outcome) = try await search([model], options)
         let run = options.joined(separator: " ")
         if outcome.code == 64 {
@@ -35,7 +36,7 @@ extension ProofComparison {
         ? [specification.model(.single)] : [specification.model(.deadlock), specification.model(.opposites)]
     }
     let roles = specification.roles.filter { [.opposites, .single, .step, .deadlock].contains($0) }
-    // Faults that share a budget depend on each other.
+    // Include a model with a fault budget, because sharing a budget makes otherwise independent faults interact.
     let budgeted = specification.faultInvariant == nil ? [] : [specification.model(.init(crash: 1, loss: 1))]
     return roles.map(specification.model) + budgeted
   }
@@ -43,7 +44,7 @@ extension ProofComparison {
   private mutating func mistake(in given: Answer, _ right: Answer, usesSymmetry: Bool) -> (String, String)? {
     guard given.verdict == right.verdict else { return ("verdict", "\(right.verdict) is right, not \(given.summary)") }
     count(usesSymmetry ? .reducedWithSymmetry : .reduced)
-    // A search that ends at a violation has seen some of the states only, and which ones depends on the reduction.
+    // A search that stops at a violation has seen only some of the states, and the reduction changes which ones.
     guard right.isComplete && given.isComplete else { return nil }
     let verdicts = given.verdicts
     let wrong = right.verdicts.filter { verdicts[$0.key] != $0.value }.keys.sorted()

@@ -1,14 +1,14 @@
 import Foundation
 import TestSupport
 
-/// Compares what `prove`, `--reduce`, `--fewest-faults` and `diff` say of some specifications with the plain search.
+/// Compares the results of `prove`, `--reduce`, `--fewest-faults` and `diff` with those of an ordinary search.
 struct ProofComparison {
   /// The events that are counted to show that the comparisons were not vacuous.
   enum Event: String, CaseIterable {
     case proved, refuted, refused
     /// An invariant that `prove` neither proves nor refutes.
     case undecided
-    /// A proof that ran out of time. What it had decided by then is still compared.
+    /// A proof that timed out. Its partial results are still compared.
     case stopped = "proofs stopped"
     case reduced
     /// A reduced search without symmetry that needed fewer states than the plain search.
@@ -28,8 +28,8 @@ struct ProofComparison {
   static let firstFile = "first.swift"
   static let secondFile = "second.swift"
 
-  /// The specifications are tiny, so only a proof may take this long. The proofs of the fixed seeds have to end, even
-  /// on a busy machine.
+  /// The specifications are tiny, so only a proof can reach this timeout. It is long enough for the proofs of the fixed
+  /// seeds to finish even on a busy machine.
   static let timeout = ["--timeout", Scale.factor > 1 ? "2m" : "9m"]
 
   let command: Command
@@ -40,13 +40,13 @@ struct ProofComparison {
   private(set) var plain: [String: Answer] = [:]
   private var findings = Findings()
 
-  /// Compares some specifications, which are compiled together.
+  /// Compiles a batch of specifications together, and runs all comparisons on them.
   static func findings(_ batch: [ProofSpecification], _ command: Command, isThorough: Bool) async throws -> Findings {
     var comparison = ProofComparison(command: command, isThorough: isThorough)
     try comparison.write(batch, .first, to: firstFile)
 
-    // This command is refused, but only after one compilation has yielded both the program and its IR. A search would
-    // keep only the program.
+    // This command fails on purpose, but it first caches both the program and its IR in one compilation. A search would
+    // cache only the program.
     _ = try await command.run(["prove", firstFile, "--property", "no such property"])
 
     let (answers, outcome) = try await comparison.search(batch.flatMap(\.searchedModels))
@@ -64,7 +64,7 @@ struct ProofComparison {
       try await comparison.compareReductions(of: specification)
       try await comparison.compareFewestFaults(of: specification)
     }
-    // These two use unoptimised builds, which are too slow for 50,000 states.
+    // The next two comparisons use unoptimised builds, which are too slow for 50,000 states.
     let small = searched.filter { !$0.isRare }
     if !small.isEmpty {
       try await comparison.compareBuilds(of: small)
@@ -73,7 +73,7 @@ struct ProofComparison {
     return comparison.findings
   }
 
-  // MARK: For the comparisons
+  // MARK: Helpers
 
   func write(_ batch: [ProofSpecification], _ version: ProofSpecification.Version, to name: String) throws {
     try Data(ProofSpecification.file(of: batch, version).utf8).write(to: command.folder.appending(path: name))
@@ -99,7 +99,7 @@ struct ProofComparison {
   /// Whether an error message names a source line.
   static func namesLine(_ message: String) -> Bool { message.contains(/line [1-9]|\.swift:[1-9]/) }
 
-  /// The exit code, and the most telling lines of standard error.
+  /// The exit code, and the most relevant lines of standard error.
   static func summary(of outcome: Outcome) -> String {
     let lines = outcome.errors.split(separator: "\n")
     let errors = lines.filter { $0.contains("error:") }
@@ -109,7 +109,7 @@ struct ProofComparison {
 
   // MARK: The plain search
 
-  /// Whether the plain search has decided all that the comparisons ask of it.
+  /// Whether the ordinary search produced every verdict that the comparisons need.
   private mutating func checkPlainSearch(of specification: ProofSpecification, _ outcome: Outcome) -> Bool {
     let complete = [.opposites, .otherGuard].map { (role: ProofSpecification.Role) in specification.model(role) }
     for model in specification.searchedModels {
@@ -120,7 +120,7 @@ struct ProofComparison {
     return true
   }
 
-  /// `distcheck` rewrites the code of the optimised build. So that build is compared with the unoptimised one.
+  /// Compares the optimised build with the unoptimised one, because distcheck rewrites the optimised build's code.
   private mutating func compareBuilds(of specifications: [ProofSpecification]) async throws {
     let (answers, outcome) = try await search(specifications.map { $0.model(.opposites) }, ["--optimize", "never"])
     func essence(_ answer: Answer) -> String {

@@ -1,5 +1,5 @@
 extension ProofSpecification {
-  /// The specification of a seed: the same on every machine.
+  /// Generates a specification. The same seed gives the same specification on every machine.
   init(seed: Int) {
     var random = RandomSource(seed: seed)
     self.init(
@@ -24,7 +24,7 @@ private struct Draft {
   /// The conditions that every guard begins with.
   var gate: [String] = []
 
-  /// A computed number is compared with each of that many values.
+  /// The modulus for computed numbers. Each possible remainder gets its own invariant.
   static let residues = 3
 
   var random: RandomSource {
@@ -70,7 +70,7 @@ private struct Draft {
   private mutating func addParts() {
     for (index, part) in parts.enumerated() {
       specification.fields += part.fields
-      // The first part always moves, so that no specification is stuck in its initial state.
+      // The first part gets no extra guard conditions, so that no specification is stuck in its initial state.
       for action in part.actions { add(action, readsOthers: index > 0 && random.chance(0.4)) }
     }
     for part in parts.dropFirst(specification.isRare ? 2 : 0) {
@@ -79,9 +79,10 @@ private struct Draft {
     }
   }
 
-  // A random invariant is rarely inductive, and a wrong formula would rarely change its verdict. So the next two
-  // methods compute a number where `pin` is true, and claim of each residue that the number never has it. A run refutes
-  // one claim, and the others are inductive. A formula that computes another residue proves the false claim.
+  // A random invariant is rarely inductive, so a translation bug would rarely change its verdict. The next two methods
+  // therefore compute a number in the states where `pin` is true, and add an invariant for each remainder, claiming
+  // that the number never has that remainder. Exactly one of these invariants is false, and the others are inductive.
+  // If the translation computes the wrong remainder, `prove` proves the false invariant.
 
   private mutating func addComputingAction() {
     specification.fields.append("var result: Bounded<0, \(Self.residues)> = \(Self.residues)")
@@ -130,7 +131,7 @@ private struct Draft {
     if random.chance(0.5) { addFaults() }
   }
 
-  /// Crashes and losses do different amounts of damage, so several combinations of them can be the fewest.
+  /// Adds crashes and losses that each do a random amount of damage, so that several fault combinations can be minimal.
   private mutating func addFaults() {
     specification.fields.append("var damage: Bounded<0, 4> = 0")
     for kind in ["crash", "loss"] {
@@ -144,7 +145,7 @@ private struct Draft {
     specification.faultInvariant = name
   }
 
-  /// Floating point cannot be translated, so there is something to refuse.
+  /// Adds floating-point code, which cannot be translated into formulas, to test that it is refused.
   private mutating func addFloatingPoint() {
     let condition = "Double(Int(s.level)).squareRoot() != \(random.pick(["1.0", "1.5"]))"
     if random.chance(0.7) {

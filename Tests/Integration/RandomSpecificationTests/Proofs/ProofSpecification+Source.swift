@@ -1,5 +1,5 @@
 extension ProofSpecification {
-  /// A file with some specifications, which are then compiled together.
+  /// Returns the source of one file that contains all the given specifications, so that they are compiled together.
   static func file(of specifications: [ProofSpecification], _ version: Version) -> String {
     (["import DistCheck"] + specifications.map { $0.source(version) }).joined(separator: "\n\n") + "\n"
   }

@@ -1,12 +1,12 @@
 /// A random specification for `prove`, `--reduce`, `--fewest-faults` and `diff`, as pieces of Swift text.
 ///
-/// Nothing here knows which properties hold. The plain search of the executable decides that.
+/// The generator does not know which properties hold. An ordinary search by the executable decides that.
 struct ProofSpecification: Sendable {
-  /// One invariant, or several that differ in the number `residue`, which is their index in `names`.
+  /// One or more invariants that share a condition. In that condition, `residue` is the invariant's index in `names`.
   struct Invariants {
     var names: [String]
     var condition: String
-    /// Whether it is declared as `Inductive`.
+    /// Whether the invariants are declared with `Inductive`.
     var isHelper = false
   }
 
@@ -19,11 +19,11 @@ struct ProofSpecification: Sendable {
     var effect: [String]
   }
 
-  /// What a model of the specification is for.
+  /// The purpose of each generated model.
   enum Role: String, CaseIterable {
     /// Has all properties, and is given to `prove`.
     case claims
-    /// Has a `Sometimes` for the opposite of each invariant. So one complete search decides all invariants.
+    /// Has a `Sometimes` property for the negation of each invariant, so that one complete search decides all of them.
     case opposites
     /// Checks one invariant only, which lets `--reduce` leave out more steps.
     case single
@@ -33,7 +33,7 @@ struct ProofSpecification: Sendable {
     case deadlock
     /// Checks the invariant that faults may break.
     case faults
-    /// Has two properties of one name.
+    /// Has two properties with the same name.
     case duplicate
     /// The same as `opposites`, but with another initial state in the first version.
     case otherStart
@@ -41,10 +41,10 @@ struct ProofSpecification: Sendable {
     case otherGuard
   }
 
-  /// The two texts that `diff` compares.
+  /// The two versions of the source that `diff` compares.
   enum Version { case first, second }
 
-  /// How many crashes and losses there are, or may be.
+  /// A number of crashes and message losses, used both as a count and as a fault budget.
   struct Faults: Hashable, CustomStringConvertible {
     var crash: Int
     var loss: Int
@@ -57,7 +57,7 @@ struct ProofSpecification: Sendable {
   /// The value for `--fewest-faults`.
   static let faultLimit = 3
 
-  /// Every way to have at most `faultLimit` faults. Each has a model.
+  /// All fault budgets with at most `faultLimit` faults in total. Each budget gets its own model.
   static let budgets = (0...faultLimit).flatMap { crash in
     (0...faultLimit - crash).map { Faults(crash: crash, loss: $0) }
   }
@@ -66,10 +66,10 @@ struct ProofSpecification: Sendable {
   var typeName: String
   var nodeCount: Int
   var isSymmetric: Bool
-  /// Whether most guards are true in one of 50,000 states only. Such a specification has fewer models.
+  /// Whether most guards are true in only one of 50,000 states. Such a specification has fewer models.
   var isRare: Bool
   var fields: [String] = []
-  /// The same fields as the second version declares them.
+  /// The field declarations of the second version, which may be in a different order.
   var secondFields: [String] = []
   var members: [String] = []
   var actions: [Action] = []

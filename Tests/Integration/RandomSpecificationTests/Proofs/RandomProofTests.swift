@@ -2,16 +2,16 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Random specifications in ordinary Swift. `prove`, `--reduce`, `--fewest-faults` and `diff` must agree with the plain
-/// search on each.
+/// Generates random specifications in ordinary Swift, and checks that `prove`, `--reduce`, `--fewest-faults` and `diff`
+/// agree with an ordinary search.
 ///
 /// Environment variables select what runs:
-/// - `DISTCHECK_RANDOM_COUNT`: that many specifications. `Tests/nightly proofs` sets it to a thousand;
-/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are started for that long;
-/// - `DISTCHECK_RANDOM_SEED`: the first seed of such a run. Without a count or a time, it is the only seed;
-/// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets both versions of each specification that differs.
+/// - `DISTCHECK_RANDOM_COUNT`: the number of specifications. `Tests/nightly proofs` sets it to a thousand;
+/// - `DISTCHECK_RANDOM_SECONDS`: how long to keep starting new specifications;
+/// - `DISTCHECK_RANDOM_SEED`: the first seed. Without a count or a time, it is the only seed;
+/// - `DISTCHECK_RANDOM_KEEP`: a folder in which to save both versions of each specification whose results differ.
 ///
-/// Without a time or a seed, the test takes `fixedSeeds`, and more at a higher `Scale`.
+/// Without a time or a seed, the test uses `fixedSeeds`, plus further seeds at a higher `Scale`.
 @Suite(.timed) struct RandomProofTests {
   private static func variable(_ name: String) -> String? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"]
@@ -50,11 +50,11 @@ import Testing
     if count >= 100 { required.append(.reducedToFewer) }
     let missing = required.filter { findings.counts[$0] == nil }
     #expect(missing.isEmpty)
-    // Z3 takes minutes on a few formulas. If it did on many, little would be compared.
+    // Z3 may time out on a few formulas, but many timeouts would leave too little to compare.
     #expect(findings.counts[.stopped] ?? 0 <= (isChosen ? 1 + count / 10 : 0))
   }
 
-  /// A change to the generator changes what a seed means. Choose other seeds if this test fails after one.
+  /// Changing the generator changes what each seed produces. If that makes this test fail, choose new seeds.
   @Test func fixedSeedsHaveEverything() {
     let all = Self.fixedSeeds.map { ProofSpecification(seed: $0) }
     #expect(Idiom.all.subtracting(all.flatMap(\.idioms)).isEmpty)

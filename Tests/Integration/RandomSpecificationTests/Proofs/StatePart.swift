@@ -1,4 +1,4 @@
-/// Some fields of a state, with the actions that change them and the expressions that read them.
+/// A group of state fields, with the actions that change them and the expressions that read them.
 ///
 /// Actions of different parts are independent until a guard reads another part. So `--reduce` has steps to leave out.
 struct StatePart {
@@ -25,7 +25,7 @@ struct StatePart {
 }
 
 extension StatePart {
-  /// One part with a signed number, which comes first, one with identities, and one other.
+  /// Picks three random parts: the first has a signed number, the second has identities, and the third has other data.
   ///
   /// - Parameter isSymmetric: Whether all nodes must be treated alike.
   static func some(isSymmetric: Bool, _ random: inout RandomSource) -> [StatePart] {

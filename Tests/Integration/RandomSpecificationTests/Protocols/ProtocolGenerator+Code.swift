@@ -1,4 +1,4 @@
-/// Conditions and statements. None of them names a process, so each protocol is symmetric.
+/// Generates conditions and statements. They never name a specific process, so every protocol is symmetric.
 extension ProtocolGenerator {
   var isPacket: Bool { if case .packet = message { true } else { false } }
   var slowest: RandomExpression { extreme(.smallest, in: .state) }
@@ -68,7 +68,7 @@ extension ProtocolGenerator {
     return random.chance(0.4) ? condition.negated : condition
   }
 
-  /// A condition on the stages that changes late.
+  /// A random condition on the processes' stages, whose value changes only late in a run.
   mutating func progress() -> RandomExpression {
     let subject = random.pick([slowest, fastest])
     let last = loop.upperBound + specification.actions.count { $0.name == "finish" }
@@ -94,7 +94,8 @@ extension ProtocolGenerator {
   }
 }
 
-/// Neither the interpreter nor the renderer reads the type of these operations.
+/// Shorthands for building expressions. Their type argument is arbitrary, because the interpreter and
+/// renderer ignore it.
 extension RandomExpression {
   var negated: Self {
     if case .apply(.not, _, let operands) = self { operands[0] } else { .apply(.not, .bool, [self]) }

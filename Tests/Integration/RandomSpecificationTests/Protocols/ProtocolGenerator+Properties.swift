@@ -7,7 +7,7 @@ extension ProtocolGenerator {
   }
 
   mutating func makeProperties() {
-    // A search ends at a violation, so these hold at the early stages.
+    // The safety properties always hold in the early stages, because a violation there would end the search too soon.
     let isEarly = slowest.isBelow(stage(random.int(loop)))
     let safety: RandomProperty.Kind =
       random.chance(0.5) ? .always(isEarly.or(observation())) : .step(isEarly.or(relation()))
@@ -24,7 +24,7 @@ extension ProtocolGenerator {
     let first = random.chance(0.25) ? observation() : progress()
     let f = RandomFormula.now(first)
     let g = RandomFormula.now(progress())
-    // Otherwise the initial state would decide most properties that wait for something.
+    // This condition holds in the early stages. Otherwise the initial state would decide most `until`-style properties.
     let lasting = RandomFormula.now(slowest.isBelow(stage(random.int(loop))).or(first))
     func late(_ formula: RandomFormula) -> RandomFormula { random.chance(0.5) ? .eventually(formula) : formula }
     return switch form {

@@ -1,7 +1,8 @@
-/// Makes a specification that looks like a protocol.
+/// Generates a random specification that resembles a distributed protocol.
 ///
-/// Identical processes go through stages. No step leads back to an early stage, so all cycles come late. On their way,
-/// the processes send messages and use shared variables. The text is short, because compiling it is most of the cost.
+/// Identical processes move through stages, sending messages and using shared variables. No step returns to an early
+/// stage, so cycles occur only deep in the search. The source is kept short, because compiling it takes most of the
+/// time.
 struct ProtocolGenerator {
   static var process: Type { .identity(0) }
   static var small: Type { .bounded(0, 2) }
@@ -13,19 +14,19 @@ struct ProtocolGenerator {
   var specification: RandomSpecification
   /// The stages that a process can repeat. The stage after them means that it has finished.
   let loop: ClosedRange<Int>
-  /// Whether messages are never received, and conditions look for one message. The transition cache can then keep the
-  /// medium split.
+  /// Whether messages are never removed, and conditions only test for a specific message. The transition cache can then
+  /// track each message separately.
   let onlyLooksUp: Bool
   /// A network, a set or a bag of messages.
   private(set) var medium: Field?
   private(set) var message = Type.structure(1)
-  /// Locks, sets of votes, rounds and flags.
+  /// The shared variables: locks, sets of votes, round numbers and flags.
   private(set) var variables: [Field] = []
   private var transports = [PlainTransport(raw: 0)]
 
   /// - Parameter attempt: Later attempts tend to have fewer states.
   init(seed: Int, attempt: Int) {
-    // Attempts share their medium. Otherwise the media that make few states would be the most frequent.
+    // All attempts use the same kind of message container. Otherwise retrying would favour the kinds with few states.
     var shared = RandomSource(seed: seed)
     shared = RandomSource(seed: Int(truncatingIfNeeded: shared.next()))
     random = RandomSource(seed: Int(truncatingIfNeeded: shared.next()) &+ attempt &* 1_000_003)
@@ -119,7 +120,7 @@ struct ProtocolGenerator {
       let first = loop.lowerBound - random.pick([0, 1, 1, 1, 2])
       for at in first...first + random.pick([0, 0, 1]) where at <= late.upperBound {
         effect.append(.conditional(own.equals(stage(at)), [send(from: me, into: medium)], []))
-        // A process can send forever in the loop, so a state constraint has to bound the medium.
+        // A process can send forever in the loop, so a state constraint has to limit the number of messages.
         if loop.contains(at) {
           let most = random.int(2...3)
           specification.constraint = .apply(.countIsAtLeast(most + 1), medium.type, [.read(medium.place)]).negated

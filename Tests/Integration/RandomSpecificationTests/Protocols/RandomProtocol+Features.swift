@@ -1,6 +1,6 @@
 /// The features that a protocol's models exercise.
 extension RandomProtocol {
-  /// The feature of a model whose temporal verdicts are compared.
+  /// The feature name that marks a model whose temporal verdicts are compared.
   static let temporal = "temporal"
 
   static var allFeatures: Set<String> {
@@ -16,7 +16,7 @@ extension RandomProtocol {
     return Set(ofForms + combined + safety + ["counters, symmetric"])
   }
 
-  /// The features of the models whose names pass a test.
+  /// The features of the models whose names satisfy the predicate.
   func features(where counts: (String) -> Bool) -> Set<String> {
     switch self {
     case .plain(let expected):

@@ -1,9 +1,9 @@
 import TestSupport
 
-/// The protocol of a seed, and what an interpreter has found out about it.
+/// A protocol generated from a seed, together with the interpreter's results for it.
 enum RandomProtocol {
   case plain(Expected)
-  /// It has roles and calls, and takes far longer to compile.
+  /// A protocol with roles and calls, which takes much longer to compile.
   case program(Programs.Trial)
 
   init(seed: Int) {
@@ -12,7 +12,8 @@ enum RandomProtocol {
       self = .plain(attempts.first { $0.models[0].exploration.distinct >= 20 }!)
       return
     }
-    // These seeds have no `Programs.Goal`. Few designs would reach one and also be protocols.
+    // Choose a seed without a `Programs.Goal`, because few designs would both reach a goal and meet the
+    // conditions below.
     var trial = Programs.Trial(seed: seed / 50 * 17 + 16) { design in
       let hasBudget = if case .unlimited = design.budget { false } else { true }
       // A view rules out the transition cache.

@@ -2,28 +2,27 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Random protocols, each searched with the transition cache and by an interpreter that shares nothing with the
-/// executable.
+/// Searches random protocols with the transition cache, and compares the results with an independent interpreter's.
 ///
 /// Environment variables select what runs:
-/// - `DISTCHECK_RANDOM_COUNT`: that many protocols;
-/// - `DISTCHECK_RANDOM_SECONDS`: new protocols are started for that long;
-/// - `DISTCHECK_RANDOM_SEED`: the first seed of such a run. Without a count or a time, it is the only seed;
-/// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets each specification that differs.
+/// - `DISTCHECK_RANDOM_COUNT`: the number of protocols;
+/// - `DISTCHECK_RANDOM_SECONDS`: how long to keep starting new protocols;
+/// - `DISTCHECK_RANDOM_SEED`: the first seed. Without a count or a time, it is the only seed;
+/// - `DISTCHECK_RANDOM_KEEP`: a folder in which to save each specification whose results differ.
 ///
-/// Without a count, a time or a seed, the test takes `fixedSeeds`, and more at a higher `Scale`.
+/// Without a count, a time or a seed, the test uses `fixedSeeds`, plus further seeds at a higher `Scale`.
 @Suite(.timed, .needs(.linux)) struct RandomProtocolTests {
   private static func variable(_ name: String) -> String? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"]
   }
 
-  /// A few seeds that together cover every feature. A change to a generator changes what a seed means.
+  /// A few seeds that together cover every feature. They may need replacing when a generator changes.
   private static let fixedSeeds = [1, 4, 5, 12, 21, 24, 29, 53, 59, 62, 63, 67, 82, 85, 97, 100, 350]
 
   /// How many specifications are compiled together.
   private static let batchSize = 10
 
-  /// Each model is searched in these ways. With `--table-rows`, every state is compared with the compiled code.
+  /// The option sets that every model is searched with. `--table-rows` checks every state against the compiled code.
   private static let runsOfAll = [
     ["--tables", "always", "--threads", "1"], ["--table-rows", "100000", "--threads", "2"],
     ["--table-rows", "1000", "--direct-every", "2"],
@@ -107,7 +106,7 @@ import Testing
         let names = candidate.models(for: run)
         var outcome = whole
         var reports = all
-        // A protocol that ends the command must not hide those after it.
+        // If an earlier protocol made the command exit, search this protocol again by itself.
         if !candidate.differs && names.contains(where: { all[$0] == nil }) {
           outcome = try await search(names)
           reports = Report.reports(in: outcome.output)
@@ -131,7 +130,7 @@ import Testing
       to: folder.appending(path: "\(candidate.seed).swift"))
   }
 
-  /// Writes a line at once, so that a long run can be watched through a pipe.
+  /// Prints a line and flushes it, so that a long run can be watched through a pipe.
   private func say(_ line: String) {
     print(line)
     fflush(nil)
