@@ -146,8 +146,8 @@ struct ABD<let processors: Int>: Specification {
     } then: { s, p in
       s.phase[p] == .idle || s.crashed.contains(p)
     }
-    // This is why a processor waits for a majority of answers. An answer to an earlier operation would not guarantee
-    // it.
+    // This invariant is the reason to wait for a majority. Counting answers to earlier operations would
+    // break it.
     if writesBack {
       Always("who has answered has the copy") { s in
         Processor.all.allSatisfy { p in

@@ -97,7 +97,7 @@ struct AlternatingBit<let values: Int, let limit: Int>: Specification {
     }
   }
 
-  /// The steps of the module's `ABCorrectness`, in which there are no channels.
+  /// These properties follow the TLA+ module `ABCorrectness`, which describes the protocol without channels.
   var properties: Properties<State> {
     Step("nothing new before the last is acknowledged") { before, after in
       before.sBit == after.sBit && before.sent == after.sent || before.isAcknowledged && before.rBit == before.sBit

@@ -82,7 +82,7 @@ struct AtomicCommitment<let participants: Int>: Specification {
     } then: { s, i in
       s.coordinator.vote[i] = s.vote[i]
     }
-    // A participant has died without a vote.
+    // A participant has crashed before voting.
     Action("detectFault", for: Participant.self, fairness: coordinatorMoves) { s, i in
       s.coordinator.alive && s.coordinator.decision == nil && s.coordinator.request == .all
         && !s.alive.contains(i) && !s.voteSent.contains(i)

@@ -28,7 +28,7 @@ struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
 
   enum Processes {}
   typealias Process = ID<Processes, processes>
-  /// 0 means no number.
+  /// A ticket number, or 0 if the process has not taken one.
   typealias Number = Bounded<0, highestNumber>
   /// `ncs` is the noncritical section, `cs` the critical section. Between them, a process chooses (e) and waits (w).
   enum Label: Enumeration { case ncs, e1, e2, e3, e4, w1, w2, cs, exit }
@@ -143,7 +143,7 @@ struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
 
   var properties: Properties<State> {
     Always("mutual exclusion") { s in s.pc.count { $0 == .cs } <= 1 }
-    // The lemmas that the proof of this property needs.
+    // The lemmas needed to prove the property above.
     Inductive("whoever waits or is inside has a number") { s in
       Process.all.allSatisfy { p in !hasNumber(s.pc[p]) || s.num[p] > 0 }
     }

@@ -70,14 +70,14 @@ struct Bully<let nodes: Int>: Specification {
       s.stage[i] = .areYouThere
       s.toCall[i] = higher(i)
     }
-    // A higher node is there.
+    // A higher node answers, so node i leaves the election to it.
     Action("AreYouThere", for: Node.self, Node.self, fairness: .weak.each) { s, i, j in
       s.stage[i] == .areYouThere && calls(s, i, j) && s.up.contains(j)
     } then: { s, i, _ in
       s.stage[i] = .idle
       s.toCall[i] = []
     }
-    // No higher node is there.
+    // No higher node has answered, so node i starts halting the lower nodes.
     Action("BeginHalting", for: Node.self, fairness: .weak.each) { s, i in
       s.stage[i] == .areYouThere && s.toCall[i].isEmpty
     } then: { s, i in
@@ -116,7 +116,7 @@ struct Bully<let nodes: Int>: Specification {
     } then: { s, i, j in
       s.toCall[i].remove(j)
     }
-    // Node j is there, but its answer comes after the timeout.
+    // Node j is up, but its answer comes after the timeout.
     Action("EarlyTimeout", for: Node.self, Node.self, fault: .delay) { s, i, j in
       s.stage[i] == .areYouThere && calls(s, i, j) && s.up.contains(j)
     } then: { s, i, j in
@@ -162,7 +162,7 @@ struct Bully<let nodes: Int>: Specification {
     Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
-  /// Once all follow the highest, nothing happens until a node crashes.
+  /// Once all nodes follow the highest live node, nothing happens until a node crashes.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {

@@ -114,7 +114,7 @@ struct ByzantineBroadcast<let n: Int>: Specification {
       .expects(.holds, distinctStates: 14_424, generatedStates: 227_344, depth: 7)
     Model("none of four is faulty", ByzantineBroadcast<4>(f: 0))
     Model("messages that never arrive", ByzantineBroadcast<4>()).fairness(.none).expects(.violates("correctness"))
-    // N = 3T: the echo of one faulty process is believed.
+    // With N = 3T, a single faulty process's echo is enough to convince a correct process.
     Model("one of three is faulty", ByzantineBroadcast<3>()).expects(.violates("unforgeability"))
     // With F > T and N < 3F, there are too few correct processes to accept without help from faulty ones.
     Model("two of four are faulty", ByzantineBroadcast<4>(f: 2)).expects(.violates("correctness"))

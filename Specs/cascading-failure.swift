@@ -58,7 +58,7 @@ struct CascadingFailure<let services: Int>: Specification {
     if s.failures[i] == threshold { s.open.insert(i) }
   }
 
-  /// The answer goes back through the services in front.
+  /// Returns the answer through the upstream services, whose breakers record the outcome.
   func answer(_ s: inout State, _ request: Request) {
     for i in Service.all where i.index < request.at.index {
       record(&s, at: i, success: request.at == request.needs || hasFallback)
@@ -126,7 +126,7 @@ struct CascadingFailure<let services: Int>: Specification {
               return !hasFailed || before.failures[i] < threshold || after.open.contains(i)
             }
           }))
-    // A breaker learns only from timeouts, so it cannot prevent the first wave.
+    // A breaker learns only from timeouts, so it cannot prevent the first wave of requests from blocking the chain.
     Sometimes("the whole chain is blocked") { s in !Service.all.contains(where: s.accepts) }
     Sometimes("a breaker is open though the service is back") { s in !s.isLastHung && !s.open.isEmpty }
   }

@@ -38,7 +38,7 @@ struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
     var VT = Process.Map<VectorTime>(VectorTime())
     var network: Network<6, Packet<Process, Timestamped>>
 
-    // Only the properties read this.
+    // The messages that each process has delivered. Only the properties read this.
     var delivered = Process.Map<Message.Set>([])
     /// For each message, the messages that its sender had delivered before sending it.
     var past = Message.Map<Message.Set>([])

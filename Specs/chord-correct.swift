@@ -1,11 +1,11 @@
 // distcheck: with chord.swift
 import DistCheck
 
-/// Chord with a ring that does not fall apart.
+/// A corrected version of Chord, whose ring never falls apart.
 ///
 /// Zave's correction, as specified in her "Model in Alloy of a Correct Version of the Chord Ring-Maintenance Protocol",
-/// 2016; actions and properties as there. ``Chord`` is the protocol as it was published. It explains the ring, and
-/// has its invariants. The main differences are:
+/// 2016; we use the same actions and properties. ``Chord`` is the protocol as it was published. It explains the ring,
+/// and has its invariants. The main differences are:
 /// - A node copies whole successor lists. So its own list is always full, and in order.
 /// - It asks a new successor for its list before it uses it. So it notices if that node is dead.
 /// - The ring begins with more members than a list holds. It always keeps that many principals, which are the members

@@ -1,10 +1,10 @@
 import DistCheck
 
-/// Chord as it was published: nodes join a ring, and fail, and the ring can fall apart.
+/// Chord as originally published. When nodes join and fail, its ring can fall apart.
 ///
 /// Stoica et al., "Chord: A Scalable Peer-to-peer Lookup Service for Internet Applications", 2001; `Flush` is from
 /// later versions. Zave found out that it breaks (2012). This file follows her Alloy model of the published protocol;
-/// actions and properties as there. ``CorrectChord`` is her corrected protocol.
+/// we use the same actions and properties. ``CorrectChord`` is her corrected protocol.
 ///
 /// Nodes have places on a circle, as in ``ConsistentHashing``. But each knows only a few others: the next two after it,
 /// which are its successors, and its predecessor. A new member begins with one successor. The others learn of it one

@@ -44,11 +44,11 @@ struct ClockDrift: Specification {
   struct Timestamps: Variables { var t1 = 0, t2 = 0, t3 = 0, t4 = 0 }
 
   struct State: Variables {
-    /// The time t since the last synchronization, in ticks. Both clocks count from the true time of the last
-    /// synchronization.
+    /// The time t since the last synchronization, in ticks. Both clocks are relative to the true time of that
+    /// event.
     var age = 0
     var client = 0
-    /// One program takes the steps of both sides.
+    /// A single process models both the client's steps and the server's steps.
     var period = Single.Processes<Timestamps>()
 
     var server: Int { 100 * age }

@@ -16,7 +16,7 @@ import DistCheck
 /// `clock-drift.swift`, bounds the distance between the clocks from one round to the next if the rates differ.
 struct BerkeleyClocks<let machines: Int>: Specification {
   var leavesOutFar = true
-  /// Whether the master tells each machine the time, and not the correction.
+  /// Whether the master tells each machine the time, instead of a correction.
   var tellsTime = false
   var wrongClocks = 1
   /// Whether the round has to end.

@@ -39,7 +39,7 @@ struct MarzulloIntersection<let clocks: Int>: Specification {
   }
 
   let trueTime: Time = 2
-  /// Whether the client has to take a result if it can.
+  /// Whether the client must eventually compute a result, if there is one.
   var isFair = false
 
   func isRight(_ clock: Clock) -> Bool { clock.index >= wrong }

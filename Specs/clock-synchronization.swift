@@ -1,6 +1,6 @@
 import DistCheck
 
-/// A client sets its clock by the clock of a server. It does not know how long the answer has been in flight.
+/// A client sets its clock from a server's clock. It does not know how long the answer has been in flight.
 ///
 /// Cristian's method (1989), as described in Wikipedia's article "Cristian's algorithm".
 ///

@@ -42,7 +42,7 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
     var crashed = Process.Set()
     var broadcast = Subset<Value>()
 
-    // The current round.
+    // The state of the current round.
     var coordinator: Process = 0
     var proposal: Value? = nil
     var acks = Process.Set()
@@ -69,7 +69,7 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    /// The coordinator has received the estimates of q, and proposes v.
+    /// The coordinator has received the estimates of quorum q, and proposes v.
     Action("Phase2", for: Process.Set.self, Value.self, fairness: .weak) { s, q, v in
       s.active.contains(s.coordinator) && s.proposal == nil && q.count == quorumSize && q.isSubset(of: s.active)
         && q.contains { p in
@@ -102,7 +102,7 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
       s.nacks.insert(p)
     }
 
-    /// The coordinator has received the answers of q.
+    /// The coordinator has received the answers of quorum q.
     Action("Phase4", for: Process.Set.self, fairness: .weak) { s, q in
       s.active.contains(s.coordinator) && s.proposal != nil && s.waiting.isEmpty
         && q.count == quorumSize && q.isSubset(of: s.acks.union(s.nacks))

@@ -64,13 +64,13 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
     !s.down.contains(n) && Node.all.count { m in m.index < n.index && !s.down.contains(m) } < replicas
   }
 
-  /// Whether a node will get the copy of another one, though no client asks for that.
+  /// Whether node n can get a newer copy from `other` by background repair or hinted handoff.
   func isRepaired(_ s: State, _ n: Node, from other: Node) -> Bool {
     isReplica(n) && s.copy[n] < s.copy[other] && s.down.isDisjoint(with: [n, other])
       && (isReplica(other) ? repair == .background : hasHintedHandoff)
   }
 
-  /// Whether no write is in progress, and none will come.
+  /// Whether all writes and repairs have finished, and every node is up.
   func isOver(_ s: State) -> Bool {
     s.written == .max && s.pending.allSatisfy { $0 == 0 } && s.down.isEmpty
       && Node.all.allSatisfy { n in !Node.all.contains { other in isRepaired(s, n, from: other) } }

@@ -24,7 +24,7 @@ import DistCheck
 /// Assumptions: clients have one operation at a time, and each write has its own value. A read takes no time; it is
 /// enough that writes take some. The number of operations is bounded.
 struct ConsistencyModels<let clients: Int, let operations: Int>: Specification {
-  /// Whether writes take time. Linearizability, regular and safe registers depend on that, the others do not.
+  /// Whether writes take time. This matters only for linearizable, regular and safe registers.
   var writesTakeTime = false
   /// Whether a read can return a value that is written later.
   var readsAhead = false
@@ -102,7 +102,7 @@ struct ConsistencyModels<let clients: Int, let operations: Int>: Specification {
         !s.history.satisfies(first) || s.history.satisfies(second)
       }
     }
-    // The implications would also hold if there were too few histories.
+    // Check that interesting histories are reached, because otherwise the implications could hold vacuously.
     Sometimes("a final read misses a write") { s in s.history.satisfies(.sequential) && !s.history.satisfies(.eventual)
     }
     if readsAhead {
@@ -133,7 +133,7 @@ struct ConsistencyModels<let clients: Int, let operations: Int>: Specification {
         ConsistencyModels<2, 4>(readsAhead: weak == .monotonicWrites, isReversed: true)
       ).refutes("\(weak.rawValue) implies \(strong.rawValue)")
     }
-    // It takes a third client to miss the cause of what it sees.
+    // The counterexample needs a third client, which sees a write but misses the write that caused it.
     Model("pram does not imply causal-memory", ConsistencyModels<3, 5>(isReversed: true))
       .refutes("pram implies causal-memory")
     Model("pram does not imply processor", ConsistencyModels<2, 4>(isReversed: true)).refutes("pram implies processor")

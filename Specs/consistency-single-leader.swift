@@ -212,7 +212,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
       SingleLeaderConsistency<3, 3>(confirmations: 2, readers: .followersWithVersion, keepsTime: true)
     ).faults(.none).refutes("linearizable")
 
-    // Causal consistency asks that clients read their writes and never go back, so followers need the versions.
+    // Causal consistency requires read-your-writes and monotonic reads, so clients must track versions.
     Model("any follower answers: not causal", SingleLeaderConsistency<3, 2>(readers: .anyFollower)).faults(.none)
       .refutes("causal")
     Model("sticky clients: not causal", SingleLeaderConsistency<3, 2>(readers: .ownFollower)).faults(.none)

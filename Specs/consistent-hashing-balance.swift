@@ -7,8 +7,8 @@ import DistCheck
 /// virtual nodes of DeCandia et al., "Dynamo", 2007. Only the keys of a node that leaves have to move, which is 1/n of
 /// all keys on average.
 ///
-/// Assumptions: tokens lie on different slots, and all placements are equally likely. The model walks backwards round
-/// the ring from a token of node 0, and draws for each slot which token lies there, if any.
+/// Assumptions: tokens are in different slots, and all placements are equally likely. The model walks backwards round
+/// the ring from a token of node 0, and draws for each slot which token is there, if any.
 struct RingBalance<let nodes: Int>: Specification {
   var slots = 12
   var tokens = 2

@@ -88,7 +88,7 @@ struct CRDTCounter<let nodes: Int>: Specification {
       && (!checksValue || Self.increments(in: s.seen) <= maxIncrements)
   }
 
-  /// Whether a step is only gossip.
+  /// Whether a step consists only of gossip, with no increment or reduction.
   func isGossip(_ before: State, _ after: State) -> Bool {
     Node.all.contains { n in
       Node.all.contains { o in

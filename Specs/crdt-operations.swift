@@ -65,7 +65,7 @@ struct Broadcast<let n: Int, let updates: Int, CRDT: OperationBased>: Variables,
 
   typealias Downstream = (inout CRDT.Payload, CRDT.Effect) -> Void
 
-  /// Broadcasts an operation. Its effect is made from the number of the update.
+  /// Broadcasts an operation. The `effect` closure computes its effect from the update's number.
   mutating func broadcast(_ op: CRDT.Operation, of crdt: CRDT, from g: Replica, _ effect: (Update) -> CRDT.Effect) {
     let number = Update(sent.count + 1)
     let message = Message(number: number, after: delivered[g], effect: effect(number))

@@ -13,11 +13,11 @@ import DistCheck
 /// `maxTime` is the highest value of a clock. Models write `LWWRegister<3, 4>`, which fixes it.
 struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: StateBased, Specification {
   enum Clock: Enumeration {
-    /// Shows one more than the latest timestamp that the replica knows of.
+    /// A clock that reads one more than the latest timestamp that the replica knows of.
     case logical
-    /// Shows the time, which is the number of the update.
+    /// A perfect clock. The true time is the number of the update.
     case synchronised
-    /// Shows the time, but is two ahead at replica 0.
+    /// A clock that is two ticks ahead at replica 0, and correct at the other replicas.
     case skewed
   }
   var clock = Clock.logical
@@ -80,7 +80,7 @@ struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: St
     // Without a tie-break merge is not commutative. A write with a clock that is behind makes the state smaller.
     if breaksTies && clock != .skewed { Lemmas { semilattice } }
     eventualConsistency
-    // So a write is never lost to one that its replica knew of.
+    // This ensures that a write never loses to an older write that its replica had already seen.
     Step("a value that was replaced does not come back") { before, after in
       Replica.all.allSatisfy { i in
         after.payload[i].x == before.payload[i].x || !before.delivered[i].contains(after.payload[i].x!)

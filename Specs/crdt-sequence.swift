@@ -51,7 +51,7 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
   }
 
   enum Effect: BitwiseCopyable {
-    /// The left end is nil.
+    /// Inserts a vertex to the right of another vertex, or at the start of the sequence if that is nil.
     case addRight(of: Vertex?, Vertex)
     case remove(Vertex)
   }
@@ -74,7 +74,7 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
   func downstream(_ x: inout Payload, _ effect: Effect) {
     switch effect {
     case .addRight(let u, let w):
-      // In causal order u is always there.
+      // With causal delivery, the left neighbour u is always present.
       guard var l = x.VA.place(of: u) else { return }
       // Skip the vertices with later timestamps.
       for r in x.VA.indices where heedsTimestamps && r == l + 1 && w < x.VA[r] { l = r }
@@ -156,7 +156,7 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
     Model("sequence without tombstones", RGA<3, 4>(keepsTombstones: false)).refutes("strong eventual consistency")
     // An element is lost if it arrives before its left neighbour.
     Model("sequence without causal delivery", RGA<3, 4>(deliversTooEarly: true)).refutes("strong eventual consistency")
-    // An element that arrives twice is there twice.
+    // An element that arrives twice is inserted twice.
     Model("sequence with repeated delivery", RGA<3, 4>(deliversAgain: true)).refutes("strong eventual consistency")
     Model("the strong list specification", RGA<3, 4>()).symmetric()
       .checking(
@@ -166,7 +166,7 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
 }
 
 extension Log where Entry: Finite {
-  /// The place of a vertex, from 1. The left end is nil, and has place 0.
+  /// The position of a vertex, counting from 1. Nil stands for the start of the sequence, at position 0.
   fileprivate func place(of u: Entry?) -> Int? { u == nil ? 0 : indices.first { self[$0] == u } }
   fileprivate func vertex(at place: Int) -> Entry? { place == 0 ? nil : self[place] }
 

@@ -79,7 +79,7 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
       AlwaysPossible("all tombstones are forgotten") { s in s.payload.allSatisfy { x in x.T.isEmpty } }
     }
     if !collects { proof }
-    // Both 1 and 2 added a. The remove came later, but had observed only 1.
+    // Updates 1 and 2 both added element a. The remove came later, but had observed only update 1.
     Sometimes("an add wins over a concurrent remove") { s in
       s.payload[0].E[.a] == [2] && s.payload[0].T == [1] && s.payload[1].E[.a] == [1]
     }
@@ -89,7 +89,7 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
     Model("OR-Set", ORSet<3, 4>(checksValue: false))
       .expects(.holds, distinctStates: 82_029, generatedStates: 532_315, depth: 11)
     Model("OR-Set that collects tombstones", ORSet<3, 4>(collects: true, checksValue: false))
-    // Another replica still has the add, and gives it back.
+    // Another replica still has the add, so the next merge brings the element back.
     Model("OR-Set that collects tombstones too early", ORSet<3, 4>(collects: true, waits: false))
       .refutes("what was removed does not come back")
     // Replicas need not collect, so this includes the executions in which none does.

@@ -148,7 +148,7 @@ struct CentralDeadlockDetector<let processes: Int>: Specification {
   struct State: Variables {
     var waitsFor = Graph(nil)
     var hasReleased = Process.Set()
-    /// What the coordinator knows.
+    /// The waits-for graph that the coordinator has assembled from the answers.
     var collected = Graph(nil)
   }
 

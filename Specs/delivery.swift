@@ -38,13 +38,13 @@ struct MessageDelivery: Specification {
   struct Message: NetworkMessage { var number: Number, hasValidCode = true }
 
   struct State: BitwiseCopyable {
-    // The sender.
+    // The sender's state.
     var sent = Subset<Number>()
     var acknowledged = Subset<Number>()
 
     var network: Network<3, Message>
 
-    // The receiver.
+    // The receiver's state.
     var remembered = Queue<5, Number>()
     var processed = Subset<Number>()
     var processedTwice = Subset<Number>()
@@ -63,7 +63,7 @@ struct MessageDelivery: Specification {
   var initial: Initial<State> { State(network: Network(transport)) }
 
   var actions: Actions<State> {
-    /// Messages can be sent in any order, but n only when all up to n - outstanding are acknowledged.
+    /// Messages can be sent in any order, but message n must wait until all up to n - outstanding are acknowledged.
     Action("Send", for: Number.self) { s, n in
       !s.acknowledged.contains(n) && (repeats || !s.sent.contains(n)) && !s.network.isFull
         && Number.all.allSatisfy { m in m > n - outstanding || s.acknowledged.contains(m) }
@@ -120,7 +120,7 @@ struct MessageDelivery: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // One copy of each message.
+    // Without retransmission, each message is delivered at most once.
     Model("sent once, nothing is lost", MessageDelivery(repeats: false, window: 0)).faults(.none)
     Model("sent once, a message is lost", MessageDelivery(repeats: false, window: 0)).faults([.loss: 1])
       .expects(.violates("at least once"))

@@ -16,7 +16,7 @@ struct DiningPhilosophers<let count: Int>: Specification {
 
   /// Whether one philosopher holds two forks at first, and another none. Otherwise everybody holds the left one.
   var startsUneven = true
-  /// Whether forks begin in every placement without a cycle of precedence, which is all that Chandy and Misra demand.
+  /// Whether to try every initial fork placement without a precedence cycle, which is all that Chandy and Misra need.
   var startsAnyhow = false
   var eatingSoils = true
   var needsBoth = true

@@ -6,10 +6,10 @@ import DistCheck
 /// batches. Bingham et al., "Industrial Strength Distributed Explicit State Model Checking", 2010 (PReach), is the
 /// source of the credits. The levels and the checkpoints are the checker's own.
 ///
-/// A rank explores its frontier, and sends a batch only if it has a credit for the owner. The owner's answer returns the
-/// credit. At the end of its frontier, the rank tells each other rank how many batches to expect. When it has stored all
-/// that it expects, it sends everybody the size of its next frontier, its *summary*. The next level begins when all
-/// summaries are there. The states of the searched graph are called *nodes* here.
+/// A rank explores its frontier, and sends a batch only if it has a credit for the owner. The owner's answer returns
+/// the credit. At the end of its frontier, the rank tells each other rank how many batches to expect. When it has
+/// stored all that it expects, it sends everybody the size of its next frontier, its *summary*. The next level begins
+/// once all summaries arrive. The states of the searched graph are called *nodes* here.
 ///
 /// Each rank appends its frontiers to a file. For a checkpoint, all ranks sync their files and tell rank 0 the lengths.
 /// Rank 0 writes them into the *manifest* before it begins the next level. The other ranks do not wait for that.
@@ -148,7 +148,7 @@ struct DistributedSearch<let ranks: Int>: Specification {
   // MARK: The protocol
 
   var actions: Actions<State> {
-    /// Starts all ranks, from the manifest if there is one. Each cuts its file to the length that the manifest names.
+    /// Starts all ranks, from the manifest if there is one. Each truncates its file to the length in the manifest.
     Action("Start", fairness: .weak) { s in
       s.rank[0].phase == .killed
     } then: { s in

@@ -40,7 +40,7 @@ struct DuellingProposers<let proposers: Int, let acceptors: Int>: Specification 
     var ignored = Acceptor.Map<Proposer.Set>(Proposer.Set())
     var crashed = Acceptor.Set()
 
-    /// Whether a has yet to answer p, and will not ignore it.
+    /// Whether acceptor a is up, has yet to answer proposer p, and will not ignore it.
     func canAnswer(_ a: Acceptor, _ p: Proposer) -> Bool {
       !crashed.contains(a) && !answers[p].contains(a) && !ignored[a].contains(p)
     }

@@ -129,7 +129,7 @@ struct FailureDetector<let processes: Int>: Specification {
     Model("known bound", FailureDetector<3>(timeout: 2))
       .expects(.holds, distinctStates: 256, generatedStates: 1_334, depth: 10)
 
-    // Class ◇P: the processes find the right timeout by their mistakes.
+    // Class ◇P: the processes find the right timeout by learning from false suspicions.
     Model("unknown bound", FailureDetector<3>())
       .checking("strong completeness", "weak completeness", "eventual strong accuracy", "eventual weak accuracy")
       .expects(.holds, distinctStates: 20_743, generatedStates: 185_525, depth: 21)
@@ -139,7 +139,7 @@ struct FailureDetector<let processes: Int>: Specification {
     Model("unknown bound, and a fixed timeout", FailureDetector<3>(adapts: false, watchesAll: false)).faults(.none)
       .refutes("eventual weak accuracy")
 
-    // None of the eight classes: crashes are found, but mistakes never end.
+    // This detector is in none of the eight classes: it finds crashes, but false suspicions never end.
     Model("no bound", FailureDetector<3>(hasBound: false, timeout: 2, watchesAll: false)).faults(.none)
       .refutes("eventual weak accuracy")
     Model("no bound, completeness only", FailureDetector<3>(hasBound: false, timeout: 2))

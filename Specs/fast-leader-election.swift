@@ -25,7 +25,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
   var hasTie = false
 
   typealias Server = ID<Servers, servers>
-  /// `logicalclock` and `electionEpoch` in ZooKeeper.
+  /// The election round, called `logicalclock` and `electionEpoch` in ZooKeeper.
   typealias Round = Bounded<1, 5>
   enum Status: Enumeration { case looking, following, leading, down }
 
@@ -46,7 +46,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
     var status = Status.looking
     var round: Round = .min
     var vote: Server
-    /// The votes of the others in this round: `recvset`.
+    /// The other servers' votes in this round, called `recvset` in ZooKeeper.
     var received = Server.Map<Server?>(nil)
     /// The notifications from servers that have already decided, in any round.
     var outOfElection = Server.Map<Notification?>(nil)
@@ -66,7 +66,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
       history: Server.Map { i in History(epoch: i == 0 && !hasTie ? 2 : 1, zxid: i == 1 || i == 0 && hasTie ? 2 : 1) })
   }
 
-  /// The better of two candidates: `totalOrderPredicate`.
+  /// The better of two candidates, according to ZooKeeper's `totalOrderPredicate`.
   func better(_ s: State, _ a: Server, _ b: Server) -> Server {
     let x = s.history[a]
     let y = s.history[b]
@@ -101,7 +101,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
     me.outOfElection[j] = n
     let isElected =
       n.round == me.round && hasQuorum(i, me, for: n.vote) || me.outOfElection.keys { $0?.vote == n.vote }.isMajority
-    // `checkLeader`: followers may still report a leader that has crashed.
+    // As in `checkLeader`, the leader itself must confirm, because followers may still report a crashed leader.
     let isConfirmed = n.vote == i ? n.round == me.round : me.outOfElection[n.vote]?.status == .leading
     return isElected && isConfirmed ? decided(i, for: n.vote, in: n.round) : me
   }
@@ -227,7 +227,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
     Sometimes("a better candidate comes late, and follows") { s in
       Server.all.contains { i in s.peer[i].status == .following && better(s, s.peer[i].vote, i) == i }
     }
-    // The election alone does not exclude this. Only one of the two can get a majority for its epoch.
+    // The election alone can produce two leaders, but only one of them can get a majority for its epoch.
     Sometimes("two servers lead") { s in s.peer.count { $0.status == .leading } > 1 }
   }
 

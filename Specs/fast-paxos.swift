@@ -122,7 +122,7 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
 
   var properties: Properties<State> {
     Always("agreement") { s in chosen(s).count <= 1 }
-    // The paper's requirement on quorums. Without it the search goes on until two values are chosen.
+    // Models that break the paper's quorum rules skip this lemma, so the search continues until two values are chosen.
     if countsVotes && 2 * fastQuorum + classicQuorum > 2 * acceptors {
       Always("proposals are safe") { s in
         Round.all.allSatisfy { i in

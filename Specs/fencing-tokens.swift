@@ -7,7 +7,7 @@ import DistCheck
 /// tokens.
 ///
 /// A token is a number that grows with each lease. Clients read a file, add their changes, and write the whole file
-/// back, repeatedly. The file has a version, which says how often it was written.
+/// back, repeatedly. The file has a version, which says how many times it was written.
 ///
 /// Assumptions: the storage does not fail, and answers at once. There are no timing assumptions: the lock service
 /// grants a new lease whenever it likes, and the old holder does not notice. A thread that is stuck in a late request
@@ -29,13 +29,13 @@ struct FencingTokens<let clients: Int, let highest: Int>: Specification {
   struct State: Variables {
     var lastToken: Token = 0
 
-    // The storage.
+    // The state of the storage service.
     var version: Version = 0
     /// The token of the file's last writer.
     var writer: Token = 0
     var newestToken: Token = 0
 
-    // The clients.
+    // The clients' state.
     /// Each client's token, or 0 if it has no lease.
     var token = Client.Map<Token>(0)
     /// The version that each client last read or wrote under its current lease.
@@ -77,7 +77,7 @@ struct FencingTokens<let clients: Int, let highest: Int>: Specification {
       Client.all.allSatisfy { c in !canWrite(s, c) || s.copy[c] == s.version }
     }
 
-    // The lemmas that the proof of this property needs.
+    // The lemmas needed to prove the property above.
     Inductive("each lease has its own token") { s in
       Client.all.allSatisfy { c in
         s.token[c] <= s.lastToken

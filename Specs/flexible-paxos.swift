@@ -53,7 +53,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
       s.maxBal[a] = b
       s.promises[b].insert(a)
     }
-    // When a quorum has answered, the leader proposes the value of its latest vote. Without a vote, any value will do.
+    // When a quorum has answered, the leader proposes the latest value voted for, or any value if there is none.
     Action("Phase2a", for: Ballot.self, Value.self, Acceptor.Set.self) { s, b, v, q in
       s.proposal[b] == nil && phase1Quorums.contains(q) && q.isSubset(of: s.promises[b])
         && (s.latestVote(of: q, before: b) ?? v) == v

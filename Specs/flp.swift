@@ -65,7 +65,7 @@ struct FLP<let n: Int>: Specification {
     } else {
       // All proposals of a round are for the same value, because two majorities share a process.
       let proposed = Value.all.first { v in s.count(.proposal(v), at: p) > 0 }
-      // Another rule in place of 0 does not help. Try `proposed ?? 1`. A rule must treat all processes alike.
+      // Any other fixed choice fails too. Try `proposed ?? 1`. The choice must be the same for all processes.
       let x = proposed ?? 0
       if s.count(.proposal(x), at: p) > 1 || isHasty { s.decision[p] = x }
       s.sent[p].enqueue(.report(x))

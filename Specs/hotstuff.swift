@@ -25,7 +25,7 @@ import DistCheck
 struct HotStuff<let correct: Int>: Specification {
   /// How many replicas are faulty, besides the correct ones.
   var f = 1
-  /// How many views there are: up to 3.
+  /// The number of views, which is at most 3.
   var views = 2
   /// Whether replicas remember in a new view what they have locked.
   var keepsLock = true
@@ -220,13 +220,13 @@ struct HotStuff<let correct: Int>: Specification {
 
     // n = 3f: the faulty replica votes for both nodes, and each correct one hears of one certificate.
     Model("three replicas", HotStuff<2>(views: 1)).symmetric().refutes("agreement")
-    // A faulty replica that is only silent does no harm. Then 2f + 1 are enough.
+    // If faulty replicas only stay silent, then 2f + 1 replicas are enough.
     Model("three replicas, one silent", HotStuff<2>()).symmetric().faults(.none)
     Model("forgotten lock", HotStuff<3>(keepsLock: false)).symmetric().refutes("agreement")
     Model("no timeout", HotStuff<3>()).symmetric().fairness(.none, of: "NextView").expects(.violates("all decide"))
     // One replica has locked a node, and the next leader does not hear of its certificate (section 4.4).
     Model("two phases", HotStuff<3>(locksEarly: true)).symmetric().refutes("all decide")
-    // A locked replica ignores later certificates, and its vote is missing forever.
+    // A locked replica ignores later certificates, so it never casts the vote that a quorum needs.
     Model("no liveness rule", HotStuff<3>(views: 3, hasLivenessRule: false)).symmetric()
       .expects(.violates("all decide"))
 

@@ -33,7 +33,7 @@ struct IdempotencyKeys: Specification {
     var now: Time = 0
     /// The progress of each attempt, from request through processing to answer.
     var phase = Attempt.Map<Phase>(.unsent)
-    /// What the service has written down under the key, and when that expires.
+    /// The status that the service has stored for the key, and when it expires.
     var key: Key? = nil
     var expiry: Time = 0
     var charges: Bounded<0, 3> = 0

@@ -103,7 +103,7 @@ struct Isolation: Specification {
     switch level {
     case .readCommitted: return true
     case .parallelSnapshots, .snapshots: return isFirst
-    // In every anomaly that is left, some transaction misses another one and is missed itself.
+    // Every remaining anomaly has a pivot: a transaction with both incoming and outgoing read-write conflicts.
     case .serializableSnapshots:
       return isFirst
         && !committed.contains { pivot in

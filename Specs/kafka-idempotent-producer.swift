@@ -48,7 +48,7 @@ struct KafkaIdempotentProducer: Specification {
   struct Entry { var epoch: Epoch, lastSequence: Bounded<0, 3> }
 
   struct State: Variables {
-    // The producer.
+    // The producer's state.
     var producer: ProducerId = 0
     var epoch: Epoch = 0
     var nextSequence: Bounded<0, 4> = 0
@@ -64,7 +64,7 @@ struct KafkaIdempotentProducer: Specification {
     /// Requests of a closed connection, which the broker may still read.
     var late = Network<3, Batch>(.fifo)
 
-    // The broker.
+    // The broker's state.
     var entry = ProducerId.Map<Entry?>(nil)
     var log = Log<6, Batch>()
 
@@ -132,7 +132,7 @@ struct KafkaIdempotentProducer: Specification {
       }
     }.by("producer")
 
-    // For example, too few replicas are in sync at the moment.
+    // The broker returns a retriable error, for example because too few replicas are in sync.
     Action("Refuse", receiving: \.requests, fault: Self.refusal) { s, batch in
       s.responses.send(Response(record: batch.record, outcome: .retriable))
     }.by("broker")
@@ -162,7 +162,7 @@ struct KafkaIdempotentProducer: Specification {
     Always("no record is written twice") { s in
       Record.all.allSatisfy { record in s.log.count { $0.record == record } <= 1 }
     }
-    // A second copy does not count here.
+    // Only the first copy of each record has to be in order. The previous property checks for duplicates.
     Always("records are written in order") { s in
       s.log.indices.allSatisfy { i in
         let earlier = s.log.prefix(i - 1)

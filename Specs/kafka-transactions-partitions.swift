@@ -23,7 +23,7 @@ import DistCheck
 struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
   /// Whether a partition refuses the markers of a coordinator once it has heard of a newer one.
   var fencesCoordinators = true
-  /// Whether a transaction that times out costs the producer its epoch.
+  /// Whether a transaction timeout bumps the producer's epoch, which fences the producer.
   var fencesOnTimeout = true
   /// Whether consumers expect to see the records of a transaction at the same moment.
   var expectsIsolation = false
@@ -58,7 +58,7 @@ struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
     var epoch: Epoch = 0
     var producerEpoch: Epoch = 0
     var members = Partition.Set()
-    /// `PrepareCommit` or `PrepareAbort`.
+    /// The logged decision, which Kafka calls `PrepareCommit` or `PrepareAbort`.
     var decision: Result?
 
     // These fields are only in memory.
@@ -79,8 +79,8 @@ struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
     var markers = Network<6, Marker>(.unordered)
   }
 
-  /// Whether the coordinator accepts a request of the producer. While markers are being written, the producer has to
-  /// retry.
+  /// Whether the coordinator accepts the producer's request. The producer must retry while markers are being
+  /// written.
   func isAccepted(_ s: State) -> Bool {
     s.producer.epoch == s.coordinator.producerEpoch && s.coordinator.decision == nil
   }

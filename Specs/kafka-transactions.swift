@@ -48,10 +48,10 @@ struct KafkaTransactions: Specification {
     // The instances of the application.
     var phase = Instance.Map<Phase>(.stopped)
     var epoch = Instance.Map<Epoch>(0)
-    /// Which record comes next.
+    /// The offset of the next record that each instance will process.
     var position = Instance.Map<Offset>(0)
 
-    // The coordinator.
+    // The coordinator's state.
     var newestEpoch: Epoch = 0
     /// Whether there is a transaction that the partition takes part in.
     var isOngoing = false
@@ -211,7 +211,7 @@ struct KafkaTransactions: Specification {
     Model("a request is late, and joins the next transaction", KafkaTransactions(defence: .verification))
       .faults([.delay: 1]).expects(.violates("no record is processed twice"))
 
-    // What the two weaker designs do achieve.
+    // These models check the guarantees that the two weaker designs still provide.
     Model("with verification, no transaction hangs", KafkaTransactions(defence: .verification)).faults([.delay: 1])
       .checking("no transaction hangs", "one instance processes all records without a restart")
     Model("with the offset outside, at least once", KafkaTransactions(includesOffset: false)).faults(.none)

@@ -17,18 +17,18 @@ import DistCheck
 /// A fetch and its answer are one step. A broker that has shut down may stay down forever. Not modelled: the unclean
 /// recovery, which picks a leader when both sets are empty. Bounds: two records, and three restarts of each broker.
 struct KafkaUncleanShutdown<let brokers: Int>: Specification {
-  /// `min.insync.replicas`.
+  /// The minimum number of in-sync replicas: Kafka's setting `min.insync.replicas`.
   var minISR = 2
-  /// Rule 1.
+  /// Whether the high watermark advances only while the ISR has at least `minISR` members (rule 1).
   var isMinISRStrict = true
-  /// Rule 2. Otherwise the last replica stays in the ISR.
+  /// Whether the controller tracks eligible leader replicas (rule 2). Otherwise the last replica stays in the ISR.
   var hasELR = true
   var maxRecords = 1
 
   enum Brokers {}
   typealias Broker = ID<Brokers, brokers>
   typealias Offset = Bounded<0, 2>
-  /// Each record is the number of its write.
+  /// A broker's log. Each record is represented by the number of the write that produced it.
   typealias Records = Log<2, Offset>
   typealias BrokerEpoch = Bounded<0, 3>
   enum Status: Enumeration { case running, shutDown, crashed }
@@ -41,7 +41,7 @@ struct KafkaUncleanShutdown<let brokers: Int>: Specification {
   /// The leader, and what it has in memory.
   struct Leader {
     var id: Broker
-    /// The length of its log at its election. An earlier leader may have committed that much.
+    /// The length of the leader's log when it was elected. An earlier leader may have committed all of those records.
     var startOffset: Offset = 0
     var highWatermark: Offset = 0
     var fetches = Broker.Map<Fetch?>(nil)
@@ -53,7 +53,7 @@ struct KafkaUncleanShutdown<let brokers: Int>: Specification {
     var log = Broker.Map(Records())
     var leader: Leader? = Leader(id: 0)
 
-    // The controller.
+    // The controller's state.
     var isr = Broker.Set.all
     var elr = Broker.Set()
     var fenced = Broker.Set()

@@ -40,12 +40,12 @@ struct LeaseLock<let machines: Int>: Specification {
     var lastToken: Token = 0
     var leaseEnd: Time = 0
 
-    // The storage.
+    // The state of the storage service.
     /// The clients whose changes are in the file.
     var file = Machine.Set()
     var newestToken: Token = 0
 
-    // The clients.
+    // The clients' state.
     /// The token of a client's lease, and when it ends; 0 for none.
     var token = Machine.Map<Token>(0)
     var expiry = Machine.Map<Time>(0)
@@ -56,7 +56,7 @@ struct LeaseLock<let machines: Int>: Specification {
     /// The clients whose write has been confirmed.
     var done = Machine.Set()
 
-    /// Whether the storage accepts the token of client c. It refuses a token if it has seen a newer one.
+    /// Whether the storage accepts client c's token. It refuses a token if it has seen a newer one.
     mutating func accepts(_ c: Machine) -> Bool {
       if token[c] < newestToken { return false }
       newestToken = token[c]

@@ -92,7 +92,7 @@ struct Linearizability: Specification {
         .A(.enqueue(.x)), .A(.ok), .B(.enqueue(.y)), .A(.dequeue), .B(.ok), .A(.item(.y)),
       ])
     ).expects(.violates("linearizable"))
-    // x comes out before A knows that it is in: an operation that has not returned may already have taken effect.
+    // x comes out before A's enqueue has returned: an operation that has not returned may already have taken effect.
     Model("H3", Linearizability(events: [.A(.enqueue(.x)), .B(.dequeue), .B(.item(.x))]))
     // y was enqueued once, but comes out twice.
     Model(
@@ -108,7 +108,7 @@ struct Linearizability: Specification {
         .A(.write(.x)), .A(.ok), .B(.write(.y)), .A(.read), .A(.item(.y)), .C(.write(.x)), .C(.ok), .B(.ok), .B(.read),
         .B(.item(.x)),
       ]))
-    // The same, but B reads y. A has seen that y was written before C began to write x.
+    // The same history as H5, but B reads y. A has seen that y was written before C began to write x.
     Model(
       "H6",
       Linearizability(events: [

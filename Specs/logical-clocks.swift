@@ -47,7 +47,7 @@ struct LogicalClocks<let processes: Int, let limit: Int>: Specification {
       return event
     }
 
-    /// a → b, as Lamport defines it.
+    /// Whether event a happened before event b (a → b), as Lamport defines it.
     func happenedBefore(_ a: Int, _ b: Int) -> Bool {
       events.indices.contains { c in
         let isDirect = c < b && (events[c].process == events[b].process || events[b].received == Number(c))
@@ -55,7 +55,7 @@ struct LogicalClocks<let processes: Int, let limit: Int>: Specification {
       }
     }
 
-    /// V(a) < V(b).
+    /// Whether the vector clock of event a is less than that of event b: V(a) < V(b).
     func isLess(_ a: Int, _ b: Int) -> Bool {
       events[a].V != events[b].V && Process.all.allSatisfy { p in events[a].V[p] <= events[b].V[p] }
     }

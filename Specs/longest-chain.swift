@@ -39,7 +39,7 @@ struct LongestChain<let miners: Int>: Specification {
   struct Memory {
     /// The last block of the miner's chain.
     var tip: Hash = 0
-    /// Whether the payment waits for a block.
+    /// Whether the payment has yet to be included in a block.
     var isPending = true
     /// The wallet's record of where the payment is in the chain.
     var paidAt: Height?
@@ -144,7 +144,7 @@ struct LongestChain<let miners: Int>: Specification {
   /// Stopping is not a deadlock, because the model runs out of blocks.
   func mayStop(_ s: State) -> Bool { true }
 
-  /// The block that has a transaction in the chain of miner i.
+  /// The block in miner i's chain that contains this transaction, if any.
   func find(_ s: State, _ transaction: Transaction, _ i: Miner) -> Block? {
     s.chain(s.miner[i].tip).first { b in s.block[b].transaction == transaction }.map { b in s.block[b] }
   }

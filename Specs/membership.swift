@@ -43,7 +43,7 @@ struct VirtualSynchrony<let processes: Int>: Specification {
     var proposal = Process.Set.all
     /// The processes that have answered the proposal.
     var flushed = Process.Set()
-    /// What the coordinator sends with the new view.
+    /// The messages that the coordinator sends with the new view.
     var missing: Messages? = nil
 
     /// The process that proposed the view, which is its first member.

@@ -37,13 +37,13 @@ struct MultiLeaderReplication<let leaders: Int>: Specification {
   typealias Writes = Subset<Write>
 
   struct State: Variables {
-    /// What each leader keeps. Several values are a conflict.
+    /// The values that each leader keeps. More than one value means a conflict.
     var values = Leader.Map<Writes>([])
-    /// The writes that have reached each leader. All others are still on their way to it.
+    /// The writes that have reached each leader. All others are still in flight.
     var received = Leader.Map<Writes>([])
     var written = Writes()
 
-    // What is sent along with each write.
+    // The timestamp and version vector that are sent with each write.
     var timestamp = Write.Map<Bounded<0, 20>>(0)
     var vector = Write.Map(Leader.VectorClock<3>())
 

@@ -25,7 +25,7 @@ struct Maekawa<let nodes: Int>: Specification {
   var lastNumber = 2
 
   typealias Node = ID<Nodes, nodes>
-  /// 0 means no request.
+  /// A request's sequence number, or 0 for no request.
   typealias Number = Bounded<0, 4>
 
   enum Message: Equatable {
@@ -143,7 +143,7 @@ struct Maekawa<let nodes: Int>: Specification {
 
   var properties: Properties<State> {
     Always("mutual exclusion") { s in s.inside.count <= 1 }
-    // Where quorums share several members, mutual exclusion alone would not notice one that is counted twice.
+    // Where quorums share several members, mutual exclusion alone would miss a member that is locked for two nodes.
     Always("a member counts for one node") { s in
       Node.all.allSatisfy { i in s.locked[i].allSatisfy { m in s.lockedFor[m] == i } }
     }

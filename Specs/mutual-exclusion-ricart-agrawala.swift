@@ -106,7 +106,7 @@ struct RicartAgrawala<let nodes: Int>: Specification {
     // Node 0 asks later, but with the same number. So node 1 mistakes node 0's request for the earlier one.
     Model("numbers that do not follow the others", RicartAgrawala<2>(learnsNumbers: false))
       .expects(.violates("mutual exclusion"))
-    // Each lets the other go first.
+    // Both nodes have the same number and give each other permission, so both enter.
     Model("nothing decides between equal numbers", RicartAgrawala<2>(breaksTies: false))
       .expects(.violates("mutual exclusion"))
     Model("a message is lost", RicartAgrawala<2>(transport: .unordered.losing)).faults([.loss: 1]).expects(.deadlocks)

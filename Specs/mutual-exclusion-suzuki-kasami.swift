@@ -14,7 +14,7 @@ import DistCheck
 /// bounded. If somebody is still waiting when all requests are used up, that is a deadlock.
 struct SuzukiKasami<let nodes: Int>: Specification {
   var transport = Transport.unordered
-  /// Whether a node tells a new request from one that was granted before.
+  /// Whether a node distinguishes a new request from one that was granted before.
   var heedsNumbers = true
   var maxRequests = 2
 

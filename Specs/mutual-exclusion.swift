@@ -24,7 +24,7 @@ struct LamportMutex<let processes: Int>: Specification {
 
   enum Participant {}
   typealias Process = ID<Participant, processes>
-  /// 0 means no request.
+  /// A logical clock value. In `req`, 0 means that there is no request.
   typealias Clock = Bounded<0, 8>
 
   enum Message: Equatable {
@@ -35,7 +35,7 @@ struct LamportMutex<let processes: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var clock = Process.Map<Clock>(1)
-    /// The requests that each process knows of, its own included, with the clocks of those who asked.
+    /// The requests that each process knows of, its own included, with their timestamps.
     var req = Process.Map(Process.Map<Clock>(0))
     /// The processes that have acknowledged each process's request.
     var ack = Process.Map<Process.Set>([])

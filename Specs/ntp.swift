@@ -35,7 +35,7 @@ struct NetworkTimeProtocol: Specification {
   }
 
   struct Sample {
-    /// 2θ, so that nothing is rounded.
+    /// Twice the offset θ, so that nothing is rounded.
     var twiceOffset: Int
     var delay: Int
   }
@@ -50,9 +50,9 @@ struct NetworkTimeProtocol: Specification {
     var clientClock: Time
     var network = Network<3, Message>(.unordered.duplicating)
 
-    // The client.
+    // The client's state.
     var requests: Bounded<0, 2> = 0
-    /// T1 of the request that waits for its reply.
+    /// The send time T1 of the pending request, if any.
     var xmt: Time?
     var best: Sample?
 
@@ -148,7 +148,7 @@ struct NetworkTimeProtocol: Specification {
     // The reply to the first request is paired with T1 of the second, so the round trip looks too short.
     Model("a late reply is not recognised", NetworkTimeProtocol(checksOrigin: false)).faults(.none)
       .refutes("the true offset is within half the delay")
-    // This is why NTP adds the dispersion.
+    // Clock drift breaks the error bound, which is why NTP widens the bound as a sample ages (the dispersion).
     Model("the client's clock drifts", NetworkTimeProtocol()).faults([.drift: 1])
       .refutes("the true offset is within half the delay")
   }

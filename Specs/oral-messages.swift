@@ -21,7 +21,7 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
   /// General 0 is the commander.
   typealias General = ID<Generals, n>
   enum Order: Enumeration { case retreat, attack }
-  /// 1 is for OM(m), 2 for a call of OM(m - 1) within it, and so on.
+  /// The recursion depth: 1 for OM(m), 2 for a call of OM(m - 1) within it, and so on.
   typealias Level = Bounded<1, m>
 
   struct State: BitwiseCopyable {
@@ -162,7 +162,7 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
       .expects(.holds, distinctStates: 106, generatedStates: 106, depth: 6)
     Model("seven generals, two traitors", OralMessages<7, 2>())
       .expects(.holds, distinctStates: 32_750, generatedStates: 48_134, depth: 45)
-    // 3m generals: a lieutenant cannot tell whether the commander lies or the other lieutenants do.
+    // With only 3m generals, a lieutenant cannot tell whether the commander lies or the other lieutenants do.
     Model("three generals", OralMessages<3, 1>()).expects(.violates("IC2: a loyal commander is obeyed"))
     Model("six generals, two traitors", OralMessages<6, 2>())
       .expects(.violates("IC1: loyal lieutenants obey the same order"))

@@ -96,7 +96,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
     } then: { s, b, rm in
       s.instance[rm].phase1a.insert(b)
     }
-    // When a quorum has answered, the leader proposes the value of its latest vote, or `aborted` if it has not voted.
+    // When a quorum has answered, the leader proposes the latest value voted for, or `aborted` if there is none.
     Action("Phase2a", for: Ballot.self, RM.self, Acceptor.Set.self, fairness: .weak) { s, b, rm, q in
       b > 1 && s.instance[rm].phase2a[b] == nil && q.count == quorumSize && q.isSubset(of: s.instance[rm].phase1b[b])
     } then: { s, b, rm, q in

@@ -1,7 +1,7 @@
 // distcheck: with consensus.swift
 import DistCheck
 
-/// Paxos for a single decision, with a proof of agreement: however long a run is, no two ballots choose different
+/// Single-decree Paxos, with a proof of agreement: however long a run is, no two ballots choose different
 /// values.
 ///
 /// ```sh

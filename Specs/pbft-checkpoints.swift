@@ -77,7 +77,7 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
       s.replica[i].log[n] = s.newView.map { $0.kept[n] ?? .b } ?? .a
     }
 
-    // A lucky replica also receives the messages that need not arrive.
+    // The "ByLuck" actions may also use discarded messages and those of faulty replicas, which need not arrive.
     for isLucky in [false, true] {
       Action(isLucky ? "ExecuteByLuck" : "Execute", for: Replica.self, Number.self, fairness: isLucky ? .none : .weak) {
         s, i, n in
@@ -86,7 +86,7 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
         s.replica[i].executed.append(s.replica[i].log[n]!)
         if n % period == 0 { s.replica[i].checkpoints[n] = s.replica[i].executed }
       }
-      // Replica i gets the proof for a checkpoint that j has announced. It may not have come that far itself.
+      // Replica i gets the proof for a checkpoint that j has announced. It may not have reached that checkpoint itself.
       Action(
         isLucky ? "StabilizeByLuck" : "Stabilize", for: Replica.self, Replica?.self, Number.self, finding: History.self,
         fairness: isLucky ? .none : .weak

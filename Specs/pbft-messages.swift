@@ -154,7 +154,7 @@ struct PBFTMessages: Specification {
     enter(&s, i, v, o)
   }
 
-  /// A backup computes O again, since the primary may be faulty.
+  /// A backup recomputes the pre-prepare messages (O), since the primary may be faulty.
   func acceptsNewView(_ s: State, _ i: Replica, _ v: View, _ viewChanges: ViewChanges, _ o: PrePrepares) -> Bool {
     isBefore(s, i, v) && viewChanges.signers.count >= 2 * f + 1 && o == prePrepares(for: viewChanges)
   }
@@ -177,8 +177,8 @@ struct PBFTMessages: Specification {
 
   // The faulty replica.
 
-  /// The faulty replica's P for view v, with a certificate for each number in `shown`. Returns nil if it cannot make
-  /// one of them.
+  /// The faulty replica's certificates (P) for view v, one per number in `shown`, or nil if any is
+  /// unavailable.
   func forgedCertificates(_ s: State, _ v: View, _ shown: Subset<Number>) -> Certificates? {
     var p = Certificates()
     for n in shown {
@@ -192,7 +192,7 @@ struct PBFTMessages: Specification {
     return p
   }
 
-  /// The faulty replica's V for view v, or nil if one of the messages is unavailable.
+  /// The faulty replica's set of view-change messages (V) for view v, or nil if one of them is unavailable.
   func forgedViewChanges(_ s: State, _ v: View, _ signers: Replica.Set, _ shown: Subset<Number>) -> ViewChanges? {
     var viewChanges = ViewChanges()
     for case .viewChange(v, let p, let j) in s.network where signers.contains(j) { viewChanges.add(p, from: j) }
@@ -200,7 +200,7 @@ struct PBFTMessages: Specification {
     return viewChanges.signers == signers ? viewChanges : nil
   }
 
-  /// What correct replica i does.
+  /// The actions of correct replica i.
   @ActionsBuilder<State>
   func actions(of i: Replica, named name: String) -> Actions<State> {
     // The primary assigns the next sequence number to a request. Later primaries take b first, so that views compete.
@@ -274,7 +274,7 @@ struct PBFTMessages: Specification {
     }
   }
 
-  /// What the faulty replica does as the primary of view v.
+  /// The actions of the faulty replica when it is the primary of view v.
   @ActionsBuilder<State>
   func lies(in v: View, named name: String) -> Actions<State> {
     Action("\(name).ForgePrePrepare", for: Number.self, Digest.self, fault: .byzantine) { s, n, d in
@@ -372,7 +372,7 @@ struct PBFTMessages: Specification {
             }
         }
       }
-      // Otherwise its view-change message would not tell all that it has prepared.
+      // Otherwise a replica's view-change message could omit a request that it has prepared.
       Step("a replica votes only in the view that it has entered") { s, t in
         t.network.allSatisfy { m in
           switch m {

@@ -2,14 +2,14 @@ import DistCheck
 
 /// Peterson's algorithm: mutual exclusion of two processes that read and write shared variables.
 ///
-/// The algorithm of 1981, as specified in Differdange's PlusCal module `Peterson`; labels as there.
+/// The algorithm of 1981, as specified in Differdange's PlusCal module `Peterson`; we use the same labels.
 ///
 /// Assumptions: reads and writes are atomic, and `a3` reads both variables in one step. A process may stay in its
 /// noncritical section forever, but all its other steps are fair. No bounds are needed.
 struct Peterson: Specification {
   enum Processes {}
   typealias Process = ID<Processes, 2>
-  /// `a0` is outside, `cs` the critical section.
+  /// `a0` is the noncritical section, and `cs` is the critical section.
   enum Label: Enumeration { case a0, a1, a2, a3, cs, a4 }
   /// Why a process may enter.
   enum Reason: Enumeration { case otherIsOutside, myTurn }
@@ -53,7 +53,7 @@ struct Peterson: Specification {
       if flagsFirst { s.turn = other(p) } else { s.c[p] = true }
       s.pc[p] = .a3
     }
-    // As in TLC, there is one successor for each reason.
+    // As in TLC, there is one successor for each reason that allows the process to enter.
     Action("a3", for: Process.self, Reason.self, fairness: .weak.each(0).together("Process")) { s, p, reason in
       s.pc[p] == .a3 && mayEnter(s, p, reason)
     } then: { s, p, _ in

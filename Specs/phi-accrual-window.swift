@@ -40,7 +40,7 @@ struct PhiAccrualWindow<let samples: Int>: Specification {
     var chance = Chance()
     var isBusy = false
     var window = Window()
-    /// The silence at which the detector will suspect. Before the first heartbeat, it is a guess.
+    /// The number of silent ticks after which the detector suspects the sender. The initial value is a guess.
     var timeout: Ticks = 30
   }
 
@@ -91,7 +91,7 @@ struct PhiAccrualWindow<let samples: Int>: Specification {
       .expects(time, is: 12_191_843 / 675_000)
     Model("a time-out as quick as φ", PhiAccrualWindow<1>(fixedTimeout: 22)).expects(mistakes, is: 2 / 15)
 
-    // φ = 8 keeps both of these limits. Every timeout up to 29 breaks the first, and every longer one the second.
+    // φ = 8 meets both of these limits. Every timeout up to 29 breaks the first, and every longer one the second.
     Model("a time-out of 29 is accurate enough", PhiAccrualWindow<1>(fixedTimeout: 29))
       .expects(mistakes, atMost: 0.005).expects(.violates(mistakes))
     Model("a time-out of 30 is quick enough", PhiAccrualWindow<1>(fixedTimeout: 30))

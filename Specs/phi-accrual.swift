@@ -71,7 +71,7 @@ struct PhiAccrual: Specification {
       .expects("time to the first false suspicion", is: 110).expects("detection time", is: 189 / 100)
     Model("loss alone, φ = 8", PhiAccrual(period: 1, jitter: 0, timeout: 8))
       .expects("time to the first false suspicion", is: 111_111_110)
-    // A crash is found after the timeout, less the silence so far, or after a heartbeat that is in flight.
+    // Detection takes the timeout minus the silence so far, unless a heartbeat in flight restarts the timer.
     Model("jitter alone", PhiAccrual(period: 2, loss: 0, jitter: 1, timeout: 3))
       .expects(mistakes, is: 0).expects("detection time", is: 3)
     // The gaps have mean 40/9 and variance 268/81. A normal distribution with those parameters reaches φ = 8 at 15

@@ -14,11 +14,11 @@ import DistCheck
 /// Assumptions: the view server never fails. It cannot tell a slow server from one that has failed, so it may replace
 /// any server at any time. A request, the question to the backup and the answer are one step. Only views are bounded.
 struct PrimaryBackup<let servers: Int>: Specification {
-  /// Rule 1. Otherwise any server can become the primary.
+  /// Whether the next primary is the current primary or backup (rule 1). Otherwise any server can become the primary.
   var promotesBackup = true
-  /// Rule 2.
+  /// Whether the view server waits for the primary to acknowledge a view before it starts the next one (rule 2).
   var waitsForAcknowledgement = true
-  /// Rule 3, for reads as well as for writes.
+  /// Whether the primary needs its backup's agreement to answer a read or a write (rule 3).
   var asksBackup = true
   /// Whether the view server changes a view only to replace failed servers by live ones. Progress needs that.
   var detectsFailures = false

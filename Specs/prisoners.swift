@@ -16,16 +16,16 @@ struct Prisoners<let others: Int>: Specification {
   /// A prisoner other than the counter.
   typealias OtherPrisoner = ID<OtherPrisoners, others>
 
-  /// How often everybody but the counter moves switch A up.
+  /// How many times everybody but the counter moves switch A up.
   var times = 2
-  /// How often the counter moves switch A down before he makes his claim.
+  /// How many times the counter moves switch A down before he makes his claim.
   var enough = 2 * others
 
   struct State: BitwiseCopyable {
     var switchAUp: Bool
     var switchBUp: Bool
     var timesSwitched = OtherPrisoner.Map<Bounded<0, 2>>(0)
-    /// How often the counter has moved switch A down.
+    /// How many times the counter has moved switch A down.
     var count = Bounded<0, 15>(0)
   }
 
@@ -62,7 +62,7 @@ struct Prisoners<let others: Int>: Specification {
 
   var properties: Properties<State> {
     Always("whoever is counted has been there") { s in !done(s) || s.timesSwitched.allSatisfy { $0 > 0 } }
-    // Switch A may have been up at first.
+    // The count can be one too high, because switch A may have started out up.
     Always("count") { s in
       let switched = OtherPrisoner.all.reduce(0) { sum, i in sum + s.timesSwitched[i] }
       let down = switched - (s.switchAUp ? 1 : 0)

@@ -18,12 +18,12 @@ struct DoubleSpend: Specification {
 
   struct State: Variables {
     var chance = Chance()
-    /// The honest blocks, as far as the seller counts them.
+    /// The number of honest blocks so far, capped at the number of confirmations that the seller waits for.
     var confirmed: Bounded<0, 255> = 0
     var behind: Bounded<-255, 255> = 0
   }
 
-  /// An attacker who has as many blocks as the seller waits for only has to wait too.
+  /// Whether the attacker has caught up, or already has as many blocks as the seller is waiting for.
   func hasWon(_ s: State) -> Bool { s.behind <= s.confirmed - confirmations }
 
   func mayStop(_ s: State) -> Bool { hasWon(s) || s.behind == patience }

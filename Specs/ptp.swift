@@ -45,7 +45,7 @@ struct PrecisionTimeProtocol: Specification {
     var syncId: SequenceId = 0
     var requestId: SequenceId = 0
 
-    // The slave.
+    // The slave's state.
     var t2: Int?
     var syncCorrection = 0
     var t3: Int?
@@ -62,7 +62,7 @@ struct PrecisionTimeProtocol: Specification {
     for clock in [-3, 0, 1] { State(slaveClock: clock) }
   }
 
-  /// Time passes while a message crosses the cables and the switch. Returns its correction field.
+  /// Advances both clocks while a message crosses the cables and the switch. Returns its correction field.
   func travel(_ s: inout State, cables: Int, isQueued: Bool) -> Int {
     let residence = isQueued ? 2 : 0
     s.masterClock += cables + residence

@@ -42,7 +42,7 @@ struct MarkovQueue: Specification {
     LongRun("full") { s in s.jobs == room }
     LongRun("all servers busy") { s in busy(s) == servers }
     LongRun("jobs", of: .states { s in Fraction(s.jobs) })
-    // Little's law. ``ResponseTime`` follows a single job, and finds the same.
+    // This uses Little's law. ``ResponseTime`` gets the same result by following a single job.
     LongRun("time in the system", of: .states { s in Fraction(s.jobs) }, per: .steps("Arrive"))
     LongRun("utilisation", of: .states { s in Fraction(busy(s), servers) })
   }

@@ -36,7 +36,7 @@ struct QuorumAvailability: Specification {
   }
 
   static var models: Models {
-    // For failures at λ and repairs at μ, the time is (5λ + μ) / 6λ².
+    // With failure rate λ and repair rate μ, the expected time to the first outage is (5λ + μ) / 6λ².
     Model("two of three", QuorumAvailability()).expects("unavailable", is: 0.000298)
       .expects("time to the first outage", is: 52 / 3)
     Model("three of five", QuorumAvailability(replicas: 5)).expects("unavailable", is: 0.0000098506)

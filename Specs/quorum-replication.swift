@@ -20,7 +20,7 @@ import DistCheck
 struct QuorumReplication<let nodes: Int>: Specification {
   /// How many nodes keep the value, N in the paper. They are the first ones, and all others are stand-ins.
   var replicas = 3
-  /// R and W in the paper.
+  /// The sizes of the read and write quorums, called R and W in the paper.
   var readQuorum = 2
   var writeQuorum = 2
   var readRepair = ReadRepair.blocking
@@ -172,7 +172,7 @@ struct QuorumReplication<let nodes: Int>: Specification {
 
     Model("sloppy quorum", QuorumReplication<4>(isSloppy: true)).faults([.crash: 1])
       .refutes("reads see acknowledged writes")
-    // Only the stand-in may have a write that was acknowledged.
+    // An acknowledged write may exist only on the stand-in.
     Model("sloppy quorum, in the end", QuorumReplication<4>(readQuorum: 3, writeQuorum: 1, isSloppy: true))
       .faults([.crash: 1])
       .checking(

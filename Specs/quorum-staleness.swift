@@ -18,7 +18,7 @@ struct PartialQuorums<let replicas: Int>: Specification {
 
   struct State: Variables {
     var chance = Chance()
-    /// The replicas that have one of those writes.
+    /// The replicas that have at least one of the latest `versions` writes.
     var fresh = Replica.Set()
     var writes: Bounded<0, 255> = 0
     var isStale: Bool?

@@ -35,7 +35,7 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   typealias Base = RaftCluster<servers, capacity, 8, Log<capacity, Term>, Message>
   typealias State = Base.State
 
-  /// Not `Log<capacity, Term>`: the compiler crashes on a payload whose size depends on `capacity`.
+  /// We avoid `Log<capacity, Term>` because the compiler crashes on a payload whose size depends on `capacity`.
   typealias Request = RaftRequest<Term, Index, Log<8, Term>>
   enum Message: BitwiseCopyable {
     case appendEntries(Request)
@@ -49,7 +49,7 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     base.elect
     base.clientRequest
 
-    /// Leader i sends server j its entries after `previous`, up to `last`. Without any, that is a heartbeat.
+    /// Leader i sends server j its entries after `previous`, up to `last`. A request with no entries is a heartbeat.
     Action("AppendEntries", for: Server.self, Server.self, Index.self, Index.self, fairness: base.fairness) {
       s, i, j, previous, last in
       s.leaders.contains(i) && i != j && previous <= last && last <= s.log[i].lastIndex && s.network.count < maxMessages
@@ -239,7 +239,7 @@ protocol RaftLog: BitwiseCopyable {
   associatedtype Whole
   init()
   var lastIndex: Int { get }
-  /// The log with the larger end is more up-to-date.
+  /// The term and index of the last entry. The log with the larger pair is more up-to-date.
   var end: (term: Entry, index: Int) { get }
   /// For the properties: all entries, even those that are no longer stored.
   var whole: Whole { get }
@@ -313,8 +313,8 @@ enum RaftFigures {
 
   enum Figure8Ending { case overwritten, committed, committedTooEarly }
 
-  /// An entry is on a majority of the servers, and yet it is not safe. S1 to S5 of the figure are s0 to s4. A leader
-  /// that crashes there is only silent here.
+  /// An entry is on a majority of the servers, and yet it is not safe. S1 to S5 of the figure are s0 to s4. Where the
+  /// figure has a leader crash, this scenario just lets it go silent.
   static func figure8(_ name: String, _ ending: Figure8Ending) -> Model {
     typealias Five = RaftBatches<5, 3>
     return Scenario(name, Five(maxTerm: 5, maxEntries: 3, commitsOnlyOwnTerm: ending != .committedTooEarly)) {

@@ -148,7 +148,7 @@ struct RaftDisk<let servers: Int>: Specification {
         Message(kind: s.leads(i) ? .appendEntries : .requestVote, from: i, to: j, term: s.term(i), log: s.log(i)))
     }
 
-    /// The message stays, to be handled once the term is on disk.
+    /// A server adopts a newer term. The message stays in flight, and is handled once the term is on disk.
     Action("UpdateTerm", each: \.network, fairness: .strong.each) { s, m in
       s.isIdle && s.up.contains(m.to) && m.term > s.term(m.to)
     } then: { s, m in
@@ -353,7 +353,7 @@ struct RaftDisk<let servers: Int>: Specification {
   }
 
   static var models: Models {
-    // Any number of crashes.
+    // These models allow any number of crashes.
     Model("one term", RaftDisk<3>(maxTerm: 1)).symmetric()
     Model("two terms", RaftDisk<3>()).symmetric()
     Model("four servers", RaftDisk<4>(maxTerm: 1)).symmetric()
@@ -366,7 +366,7 @@ struct RaftDisk<let servers: Int>: Specification {
     // These models have no state constraint, so running out of terms would violate the property.
     Model("one of three stops or restarts", RaftDisk<3>(maxStopped: 1, isCalm: true))
       .faults([.crash: 1, .loss: .max]).symmetric()
-    // A calm election picks the best log, so only competing timeouts leave a follower with entries to replace.
+    // An uncontested election picks the best log, so only competing timeouts leave a follower with entries to replace.
     Model("a deposed leader catches up", RaftDisk<3>(checksLastLeader: true)).faults([.loss: .max]).symmetric()
       .checking("the last leader commits, and all store its log")
     Model("two of three stop", RaftDisk<3>(maxTerm: 3, maxStopped: 2, isCalm: true))

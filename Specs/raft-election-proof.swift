@@ -53,7 +53,7 @@ struct RaftElectionProof<let servers: Int, let maxTerm: Int>: Specification {
       s.votesGranted[i].insert(i)
       s.network.send(.requestVote(term: s.currentTerm[i], candidate: i))
     }
-    // Any message can bring a term that its sender has or had.
+    // A server can learn a newer term from any message, so it may adopt any term that some server has reached.
     Action("UpdateTerm", for: Server.self, Term.self) { s, i, term in
       term > s.currentTerm[i] && s.currentTerm.contains { $0 >= term }
     } then: { s, i, term in

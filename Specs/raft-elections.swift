@@ -229,7 +229,7 @@ struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
       let first: Server = 0
       let isCalm: Formula<State> =
         now { s in !s.down.contains(first) } && !taken("Crash") && (!taken("Timeout") || taken("Timeout", first))
-      // Terms are relative, so the timeout of a candidate that is alone may change nothing, and is then not taken.
+      // Terms are relative, so a lone candidate's timeout may change nothing. It then does not count as `taken`.
       let standsAlone: Formula<State> = now { s in s.role[first] == .candidate && s.down.complement == [first] }
       let timerRuns: Formula<State> = always(
         eventually(!enabled("Timeout", first) || standsAlone || taken("Timeout", first)))
@@ -244,7 +244,7 @@ struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
     Model("four servers, two terms behind", RaftElections<4, 2>())
     // Another server times out before the candidate has won.
     Model("competing timeouts", RaftElections<3, 1>(maxDown: 0, claimsAnyway: true)).expects(.violates("a leader"))
-    // No fairness helps: in each term all time out before they hear of the others.
+    // Even strong fairness does not help: in each term, every server times out before it hears from the others.
     Model("votes are split for ever", RaftElections<3, 1>(maxDown: 0, claimsAnyway: true)).fairness(.strong.each)
       .expects(.violates("a leader"))
     // The candidate times out again before it takes office.

@@ -223,7 +223,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
 
   struct Entry: Equatable {
     var term: Term
-    /// The configuration from here on. An entry that does not change it repeats it.
+    /// The configuration in effect from this entry on. An ordinary entry repeats the previous configuration.
     var configuration: Configuration
   }
 

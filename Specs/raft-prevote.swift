@@ -37,7 +37,7 @@ struct RaftPreVote<let servers: Int>: Specification {
     var log = Server.Map<Rank>(0)
     /// The leader of each server's term, if the server has heard from it since its last timeout. A leader names itself.
     var leader = Server.Map<Server?>(nil)
-    /// The servers that each can reach, itself included.
+    /// The servers that each server can reach, itself included.
     var links = Server.Map<Server.Set>(.all)
 
     /// Whether server j gets the heartbeats of leader i. Then it does not time out.
@@ -181,7 +181,7 @@ struct RaftPreVote<let servers: Int>: Specification {
 
     // One link is down, and its two ends depose each other.
     Model("no pre-vote", RaftPreVote<3>(preVote: false)).expects(.violates("a leader stays once links do"))
-    // A leader reaches one of three others. That one does not help the other two to elect a leader.
+    // The leader reaches only one of its three followers. That follower refuses to help the others elect a leader.
     Model("no check-quorum", RaftPreVote<4>(checkQuorum: false)).symmetric()
       .expects(.violates("a leader stays once links do"))
     Model("neither", RaftPreVote<3>(preVote: false, checkQuorum: false))

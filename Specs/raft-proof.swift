@@ -15,7 +15,7 @@ import DistCheck
 struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specification {
   /// Whether a server remembers its vote after a crash.
   var persistsVote = true
-  /// Whether a follower refuses an entry when its log has another one just before it (section 3.5).
+  /// Whether a follower refuses an entry if its previous entry differs from the leader's (section 3.5).
   var checksPreviousEntry = true
   var maxTerm: Term = .max
   /// Whether the rules for roles, votes and logs are checked as well. The proof does not need them.

@@ -67,7 +67,7 @@ struct RaftReads<let servers: Int>: Specification {
     var commitIndex: Index = 0, lastApplied: Index = 0
     /// The latest round of heartbeats, and who has acknowledged it.
     var round = Counter(), acknowledged = Server.Set()
-    /// What is left of the lease that this round would give, and of the lease that the reader has.
+    /// The time left on the lease that this round would grant, and on the reader's current lease.
     var offered: Duration = 0, lease: Duration = 0
     /// How many ticks in a row the reader's clock has missed.
     var lag: Duration = 0
@@ -200,7 +200,7 @@ struct RaftReads<let servers: Int>: Specification {
     Action("Lose", losing: \.network)
   }
 
-  /// The search ends with the answer. A check of progress needs whole behaviours, so it goes on.
+  /// The search stops once the read is answered, except in liveness models, which need complete behaviours.
   func constraint(_ s: State) -> Bool { s.answer == nil || !failing.isEmpty }
 
   var properties: Properties<State> {
@@ -249,7 +249,7 @@ struct RaftReads<let servers: Int>: Specification {
     }
     Sometimes("a deposed leader answers") { s in s.answer != nil && s.currentTerm[s.reader] < s.currentTerm.max }
 
-    // If another server leads the last term, the client has to go there.
+    // If another server leads the last term, the client has to send its read to that server instead.
     if !failing.isEmpty {
       Eventually("the read is answered") { s in
         s.answer != nil || s.leaders.contains { i in i != s.reader && s.currentTerm[i] >= maxTerm }
@@ -264,7 +264,7 @@ struct RaftReads<let servers: Int>: Specification {
     Model("lease", RaftReads<3>(method: .lease)).symmetric()
     Model("lease, drift within its bound", RaftReads<3>(method: .lease, drift: 2, driftBound: 2)).symmetric()
 
-    // The followers' timeouts end while the slow leader still counts on its lease. They elect another, who writes.
+    // The followers' timeouts end while the slow leader still trusts its lease. They elect a new leader, which writes.
     Model("lease, drift beyond its bound", RaftReads<3>(method: .lease, drift: 2)).symmetric()
       .expects(.violates("reads are linearizable"))
 

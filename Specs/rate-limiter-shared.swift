@@ -15,7 +15,7 @@ struct SharedRateLimiter<let servers: Int>: Specification {
     case readThenWrite
     /// The answer of INCR is compared with the limit. EXPIRE follows if it is 1.
     case increment
-    /// A script does the same atomically.
+    /// A script runs INCR and EXPIRE atomically.
     case script
   }
 

@@ -53,7 +53,7 @@ struct RateLimiter<let limit: Int>: Specification {
 
   var initial: Initial<State> { State(tokens: Count(bucket)) }
 
-  /// The same requests, a tick later.
+  /// Shifts the request counts one tick into the past, dropping the oldest.
   func shifted(_ requests: Map<Tick, limit, Count>) -> Map<Tick, limit, Count> {
     Map { tick in tick == 1 ? 0 : requests[tick.previous] }
   }
@@ -179,7 +179,7 @@ struct LazyTokenBucket: Specification {
       s.exact -= ticksPerToken
     }
     Action("Tick") { s in
-      // A longer time than this fills the bucket no further.
+      // Cap the elapsed time at the time that it takes to fill the bucket.
       s.sinceRefill = min(s.sinceRefill + 1, bucket * ticksPerToken)
       s.exact = min(s.exact + 1, bucket * ticksPerToken)
       s.hasRefused = false

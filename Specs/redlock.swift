@@ -40,7 +40,7 @@ struct Redlock<let servers: Int>: Specification {
   typealias Ticks = Bounded<0, 2>
 
   struct State: Variables {
-    /// Whose key a server has, and for how long it accepts no other.
+    /// The client whose key each server holds, and how long the server will refuse other keys.
     var key = Server.Map<Client?>(nil)
     var timeToLive = Server.Map<Ticks>(0)
 
@@ -51,7 +51,7 @@ struct Redlock<let servers: Int>: Specification {
     var confirmed = Client.Map<Server.Set>([])
     var paused = Client.Set()
 
-    /// Whether a client works in the belief that it has the lock. It stops in time, unless it has paused.
+    /// Whether a client believes that it has the lock. It stops in time, unless it has paused.
     func holds(_ c: Client) -> Bool { phase[c] == .locked && (validity[c] > 0 || paused.contains(c)) }
 
     func canSet(_ c: Client, _ i: Server) -> Bool { phase[c] == .asking && timeToLive[i] == 0 }
@@ -78,7 +78,7 @@ struct Redlock<let servers: Int>: Specification {
       s.phase[c] = .asking
       s.validity[c] = .max
     }
-    // Step 2: it asks the servers, one after the other.
+    // Step 2: the client asks the servers, one after the other.
     Action("Set", for: Client.self, Server.self) { s, c, i in
       s.canSet(c, i) && i.index >= down
     } then: { s, c, i in
@@ -90,14 +90,14 @@ struct Redlock<let servers: Int>: Specification {
     } then: { s, c, i in
       s.set(c, i)
     }
-    // Steps 3 and 4: it looks at the time again. It has the lock if most servers have confirmed the key in time.
+    // Steps 3 and 4: the client checks the time again. It has the lock if most servers have confirmed the key in time.
     Action("Lock", for: Client.self) { s, c in
       s.phase[c] == .asking && s.confirmed[c].isMajority && (s.validity[c] > 0 || !countsFromStart)
     } then: { s, c in
       s.phase[c] = .locked
       if !countsFromStart { s.validity[c] = .max }
     }
-    // Step 5: it gives up, which it can do at any time. It does the same when it has done its work.
+    // Step 5: the client deletes its keys when it has done its work, or when it gives up, which it can do at any time.
     Action("Unlock", for: Client.self) { s, c in
       isCalm ? s.phase[c] == .locked : s.phase[c] != .idle
     } then: { s, c in
@@ -132,7 +132,7 @@ struct Redlock<let servers: Int>: Specification {
       s.delete(i)
       if delaysRestart { s.timeToLive[i] = .max }
     }
-    // A client that has the lock does not notice that time goes on.
+    // A client pauses while it holds the lock, and does not notice that time is passing.
     Action("Pause", for: Client.self, fault: .pause) { s, c in
       s.holds(c) && !s.paused.contains(c)
     } then: { s, c in

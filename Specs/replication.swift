@@ -29,7 +29,7 @@ struct SingleLeaderReplication<let nodes: Int>: Specification {
   struct State: Variables {
     var leader: Node = 0
     var up = Node.Set.all
-    /// How many writes are in the log of each node. Followers copy them in order, so that is all there is to know.
+    /// How many writes are in the log of each node. Followers copy them in order, so a count is enough.
     var log = Node.Map<Count>(0)
     var acknowledged: Count = 0
 

@@ -50,7 +50,7 @@ struct RetryStorm: Specification {
       "clients time out", in: 0.98687...0.98688)
     Model("no retries", RetryStorm(retries: 0)).expects("time to recover", in: 18...18.001).expects(
       "clients time out", in: 0.011424...0.011425)
-    // The server has 2 jobs to spare in a unit of time, so 40 jobs should take 20.
+    // The spare capacity is 2 jobs per unit of time, so one might expect 40 jobs to drain in 20 units.
     Model("spare capacity drains the queue", RetryStorm()).expects("time to recover", atMost: 20)
       .expects(.violates("time to recover"))
   }

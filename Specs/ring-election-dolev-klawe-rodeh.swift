@@ -29,7 +29,7 @@ struct DolevKlaweRodeh<let nodes: Int>: Specification {
     var active = Node.Set.all
     /// The number that an active node stands for.
     var maximum: Node.Map<Number>
-    /// The number of the active node behind it.
+    /// The number of the active node that precedes each node on the ring.
     var neighbourR = Node.Map<Number?>(nil)
     var leaders = Node.Set()
     var knowWinner = Node.Set()
@@ -61,7 +61,7 @@ struct DolevKlaweRodeh<let nodes: Int>: Specification {
         s.neighbourR[n] = nr
         s.send(.two(nr), from: n)
       } else {
-        // Nobody else is active.
+        // The node's number has come all the way round, so no other node is active.
         s.knowWinner.insert(n)
         s.send(.winner(nr), from: n)
       }

@@ -81,7 +81,7 @@ struct RingElection<let nodes: Int>: Specification {
             && Node.all.allSatisfy { m in m == n || s.state[m] == .lost && (!s.initiator[m] || name(m) > name(n)) }
       }
     }
-    // The lemmas that the proof of this property needs.
+    // The lemmas needed to prove the property above.
     Inductive("whoever does not stand has lost") { s in
       Node.all.allSatisfy { n in s.initiator[n] || s.state[n] == .lost }
     }

@@ -5,14 +5,14 @@ import DistCheck
 /// The algorithm of Dijkstra, Feijen and van Gasteren (1983, EWD 840), as specified in Merz's module `EWD840`. We use
 /// the same actions and names.
 ///
-/// Assumptions: a message activates its receiver immediately, and the token is not lost. Only the nodes that hold the
+/// Assumptions: a message activates its receiver immediately, and the token is not lost. Only the steps that pass the
 /// token are fair. No bounds are needed.
 struct RingTermination<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   /// Why the token may be passed.
   enum Reason: Enumeration { case tokenIsBlack, nodeIsBlack, nodeIsPassive }
 
-  /// Whether a node that activates one behind the token becomes black.
+  /// Whether a node turns black when it activates a node that the token has already passed.
   var blackens = true
   /// Whether to also check the false claim that termination is detected if each node is passive infinitely often.
   var claimsFalseLiveness = false
@@ -21,7 +21,7 @@ struct RingTermination<let nodes: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var active: Node.Set
-    /// The nodes that may have activated one behind the token.
+    /// The nodes that may have activated a node that the token has already passed.
     var black: Node.Set
     /// Where the token is.
     var tpos: Node

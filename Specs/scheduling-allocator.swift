@@ -55,7 +55,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
       for other in before where other != c { sched.enqueue(other) }
     }
 
-    /// Appends some clients to the schedule, in the order with this number.
+    /// Appends some clients to the schedule, in the permutation that `order` encodes.
     mutating func append(_ some: Client.Set, in order: Order) {
       var rest = some
       var number = order.value
@@ -123,7 +123,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
       .expects(.holds, distinctStates: 1_690, generatedStates: 5_854, depth: 7)
     Model("out of turn", SchedulingAllocator<2, 2>(keepsToSchedule: false))
       .expects(.violates("nobody holds what somebody earlier wants"))
-    // One client is served all the time, while another is first in the schedule for something else.
+    // One client is served repeatedly, while the first client in the schedule keeps waiting for another resource.
     Model("fair to nobody in particular", SchedulingAllocator<2, 2>()).fairness(.weak, of: "Allocate")
       .expects(.violates("client 0 will obtain resource 0"))
     Model("nothing allocated", SchedulingAllocator<2, 2>()).fairness(.none, of: "Allocate")

@@ -15,7 +15,7 @@ import DistCheck
 /// later. No bounds are needed.
 struct SignedMessages<let n: Int, let m: Int>: Specification {
   var traitors = m
-  /// Orders of the commander arrive in the first round, and are then sent on in m more.
+  /// The commander's orders arrive in the first round, and are then forwarded for m more rounds.
   var rounds = m + 1
   var canForge = false
 
@@ -62,7 +62,7 @@ struct SignedMessages<let n: Int, let m: Int>: Specification {
         && !signers.contains(i)
     }
 
-    /// Whether all that loyal generals send in this round has been received.
+    /// Whether every message that loyal generals send in this round has been received.
     var roundIsOver: Bool {
       General.all.allSatisfy { i in
         Order.allValues.allSatisfy { v in General.all.allSatisfy { j in !accepts(i, v, sent(j, v)) } }

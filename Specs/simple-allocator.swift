@@ -58,7 +58,7 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
     }
   }
 
-  /// What the clients can count on, in any state that has these two variables. ``SchedulingAllocator`` checks it too.
+  /// The guarantees for clients, for any state that `view` can map to this one. ``SchedulingAllocator`` reuses them.
   @inline(__always) @PropertiesBuilder<S>
   func guarantees<S: BitwiseCopyable>(of view: @escaping (S) -> State) -> Properties<S> {
     Always("resource mutex") { s in
@@ -103,7 +103,7 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
   static var models: Models {
     Model("three clients, two resources", SimpleAllocator<3, 2>())
       .expects(.holds, distinctStates: 400, generatedStates: 1_633, depth: 6)
-    // Resources are free repeatedly, but each time others get them.
+    // A resource keeps becoming free, but another client gets it each time.
     Model("weakly fair allocator", SimpleAllocator<3, 2>()).fairness(.weak.each(0), of: "Allocate")
       .expects(.violates("client 0 will obtain resource 0"))
     // Each client holds one of the two resources that both want.

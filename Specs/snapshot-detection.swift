@@ -133,7 +133,7 @@ struct SnapshotDetection<let processes: Int>: Specification {
     }
   }
 
-  /// After termination and in a deadlock nothing happens, except that the observer finds it out.
+  /// The observed system may terminate or deadlock, but it must not stop before the snapshot is complete.
   func mayStop(_ s: State) -> Bool { s.red == .all }
 
   static var models: Models {

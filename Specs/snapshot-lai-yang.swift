@@ -35,7 +35,7 @@ struct LaiYang<let processes: Int>: Specification {
     var network = Network<3, Packet<Process, Colour>>(.unordered)
 
     var red = Process.Set()
-    /// The lists: how many coins each process has sent to each other one, and received from it, while it was white.
+    /// How many coins each process has sent to each other one, and received from it, while it was white.
     var sent = Process.Map(Process.Map<Coins>(0))
     var received = Process.Map(Process.Map<Coins>(0))
     var recordedPurse = Process.Map<Coins>(0)

@@ -100,7 +100,7 @@ struct ChandyLamport<let processes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.isComplete }
 
   static var models: Models {
-    // Between two processes the bound changes nothing: no coin gets past the markers.
+    // With two processes, `maxEvents` has no effect: no coin gets past the markers.
     Model("two processes", ChandyLamport<2>(coins: 2))
       .expects(.holds, distinctStates: 11_767, generatedStates: 14_123, depth: 22)
     Model("three processes", ChandyLamport<3>(coins: 2, maxEvents: 2))
@@ -142,7 +142,7 @@ struct Payments<let processes: Int>: BitwiseCopyable {
 
   struct Entry {
     var event: Event
-    /// Whether its process had already recorded its state.
+    /// Whether the event's process had already recorded its state.
     var isPostrecording: Bool
   }
 
@@ -154,7 +154,7 @@ struct Payments<let processes: Int>: BitwiseCopyable {
     if !recorded.isEmpty { log.append(Entry(event: event, isPostrecording: recorded.contains(event.process))) }
   }
 
-  /// Takes the step from one state to the next, if the event is possible there.
+  /// Applies an event to the state. Returns false if the event is not possible in that state.
   static func perform(_ event: Event, in state: inout GlobalState) -> Bool {
     switch event {
     case .send(let p, let q):
@@ -169,7 +169,7 @@ struct Payments<let processes: Int>: BitwiseCopyable {
     return true
   }
 
-  /// Whether the same events, the prerecording ones first, lead from the start to the recorded state and on to the end.
+  /// Whether replaying the events, prerecording events first, passes through the recorded state and reaches `end`.
   func canPass(through recorded: GlobalState, to end: GlobalState) -> Bool {
     var state = start
     for entry in log where !entry.isPostrecording && !Self.perform(entry.event, in: &state) { return false }

@@ -24,7 +24,7 @@ struct SpanningTree<let nodes: Int, let infinity: Int>: Specification {
     var mom = Node.Map<Node> { n in n }
     var dist = Node.Map<Distance> { n in n == 0 ? 0 : .max }
 
-    /// Whether `mom` is a spanning tree of what is connected to the root.
+    /// Whether `mom` is a spanning tree of the nodes that are connected to the root.
     var postCondition: Bool {
       Node.all.allSatisfy { n in
         if n == 0 { return dist[n] == 0 && mom[n] == n }
@@ -38,7 +38,7 @@ struct SpanningTree<let nodes: Int, let infinity: Int>: Specification {
     Assume("no path is as long as infinity") { nodes <= infinity }
   }
 
-  /// Pairs of nodes are numbered 0-1, 0-2, 1-2, 0-3, …; a graph is a set of such numbers, bit by bit.
+  /// Generates every graph. Each bit of `graph` stands for one edge, in the order 0-1, 0-2, 1-2, 0-3 and so on.
   var initial: Initial<State> {
     for graph in 0..<(1 << (nodes * (nodes - 1) / 2)) {
       State(

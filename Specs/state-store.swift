@@ -30,7 +30,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
 
   // The rules that make the table correct. Turning one off introduces a bug.
 
-  /// Whether a state is inserted by compare-and-exchange, and not by a store.
+  /// Whether a state is inserted by compare-and-exchange, instead of a plain write.
   var exchanges = true
   /// Whether a worker that loses an exchange examines the winning entry.
   var looksAgain = true
@@ -42,7 +42,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
   var countsClaims = true
   /// Whether the table grows only when all workers are paused.
   var waitsForRest = true
-  /// Whether entries are moved by compare-and-exchange, and not by a store.
+  /// Whether entries are moved by compare-and-exchange, instead of a plain write.
   var movesByExchange = true
   /// Whether workers switch to the new table after it has grown.
   var renewsProbes = true
@@ -380,7 +380,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
         s.resume(renewing: renewsProbes)
         return
       }
-      // A full store's table is filled from the states.
+      // `FullStore` rebuilds its table from the stored states, so the old table can be released now.
       if storage == .full { s.tables[s.current].release() }
       s.current = s.current.next
       s.tables[s.current].allocate(count)
@@ -489,7 +489,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
           return s.isFound(key)
         }
     }
-    /// This makes counts exact.
+    /// This ensures that the search counts each distinct state exactly once.
     Always("a stored state was new to exactly one worker") { s in
       s.isGrowing || Key.all.allSatisfy { key in s.news[key] == s.entries(s.current, key) }
     }

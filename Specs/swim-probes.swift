@@ -31,14 +31,14 @@ struct SWIMProbes<let members: Int>: Specification {
   enum Phase: Enumeration { case idle, direct, indirect, acknowledged }
 
   struct State: Variables {
-    // The prober.
+    // The state of the member that probes.
     var period: Period = 0
     var clock: Bounded<0, 6> = 0
     var phase = Phase.idle
-    /// The result of the latest period.
+    /// Whether the prober suspected the target at the end of the latest period.
     var suspects = false
 
-    /// Messages that arrive at the next tick, that have arrived, and that arrive at any time.
+    /// The messages due at the next tick, those that have arrived, and delayed ones that can arrive at any time.
     var sent = Network<6, Message>(.unordered)
     var arrived = Network<6, Message>(.unordered.losing)
     var late = Network<2, Message>(.unordered)
@@ -144,7 +144,7 @@ struct SWIMProbes<let members: Int>: Specification {
     Model("a period of less than three round trips", SWIMProbes<3>(periodLength: 5)).faults([.partition: 1])
       .refutes("a live member is not suspected")
 
-    // There are k + 1 ways to the target, and each fault can block one.
+    // There are k + 1 routes to the target, and each fault can block one.
     Model("two faults, two others", SWIMProbes<4>(k: 2))
       .faults(FaultBudget(limits: [.loss: 2, .crash: 2], others: 0, total: 2))
     Model("two faults, one other", SWIMProbes<4>()).faults([.loss: 2]).refutes("a live member is not suspected")

@@ -185,11 +185,11 @@ struct SWIMRejoin<let members: Int>: Specification {
     Model("all crash", SWIMRejoin<2>()).faults([.crash: 2])
       .expects(.violates("the group goes on without a crashed member"))
 
-    // The subject rejoins by a seed that has restarted too. The third member ignores its "alive".
+    // The subject rejoins through a seed that has restarted too. The third member ignores its "alive".
     Model("accusations are not repeated", SWIMRejoin<3>(repeatsAccusations: false)).faults([.crash: 2])
       .expects(.violates(rejoins))
     Model("push/pull instead", SWIMRejoin<3>(repeatsAccusations: false, hasPeriodicPushPull: true)).faults([.crash: 2])
-    // A member joins by a seed that suspects the subject. The seed crashes before it has told anybody else.
+    // A member joins through a seed that suspects the subject. The seed crashes before it has told anybody else.
     Model("two crashes and a false suspicion", SWIMRejoin<3>()).faults([.crash: 2, .pause: 1]).refutes(rejoins)
     Model("two crashes and a false suspicion, with push/pull", SWIMRejoin<3>(hasPeriodicPushPull: true))
       .faults([.crash: 2, .pause: 1])

@@ -46,12 +46,12 @@ struct SWIM<let members: Int>: Specification {
 
   struct State: Variables {
     var opinions = Member.Map(Member.Map(Opinion.alive(0)))
-    /// How often each member has probed each suspect since it heard of the suspicion.
+    /// How many times each member has probed each suspect since it heard of the suspicion.
     var probes = Member.Map(Member.Map<Bounded<0, 2>>(0))
     var crashed = Member.Set()
   }
 
-  /// The rules of section 4.2.
+  /// Whether a new opinion replaces an old one, according to section 4.2 of the paper.
   func overrides(_ new: Opinion, _ old: Opinion) -> Bool {
     switch (new, old) {
     case (_, .dead): false
@@ -174,7 +174,7 @@ struct SWIM<let members: Int>: Specification {
       .expects(.holds, distinctStates: 1_327, generatedStates: 5_623, depth: 11)
     Model("two lost probes, and more patience", SWIM<3>(patience: 2)).faults([.loss: 2, .crash: 1])
       .expects(.holds, distinctStates: 20_023, generatedStates: 87_307, depth: 15)
-    // The suspect's time is over before it has heard of the suspicion.
+    // The suspicion expires before the suspect has heard of it.
     Model("two lost probes", SWIM<3>()).faults([.loss: 2]).expects(.violates("no live member is declared dead"))
     Model("no suspicion", SWIM<3>(patience: 0)).faults([.loss: 1])
       .expects(.violates("no live member is declared dead"))

@@ -3,8 +3,8 @@ import DistCheck
 /// Tendermint: processes agree on a value in two voting steps, although some of them are faulty and may do anything. At
 /// the end of a round they wait until everybody knows what somebody may have locked.
 ///
-/// Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus", 2018, algorithm 1; names and line numbers as
-/// there. The TLA+ module TendermintAcc by Milosevic and Konnov follows the same lines.
+/// Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus", 2018, algorithm 1; we use its names and line
+/// numbers. The TLA+ module TendermintAcc by Milosevic and Konnov follows the same lines.
 ///
 /// A process locks a value when a quorum has prevoted for it, and then precommits. A quorum of precommits decides. By
 /// then, so many processes are locked that no other value can get a quorum of prevotes. A process gives up its lock
@@ -84,7 +84,7 @@ struct Tendermint<let correct: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    // Lines 14 to 19: the proposer keeps to its validValue, if it has one.
+    // Lines 14 to 19: the proposer proposes its validValue, if it has one.
     Action("Propose", for: Process.self, Value.self, fairness: .weak) { s, p, v in
       p == s.proposer && s.proposals.allSatisfy { $0 == nil }
         && ((proposesValidValue ? s.validValue[p] : s.lockedValue[p]) ?? v) == v
@@ -228,7 +228,7 @@ struct Tendermint<let correct: Int>: Specification {
     // The expected numbers of orbits come from tendermint.py, an independent search.
     Model("four processes", Tendermint<3>()).symmetric()
       .expects(.holds, distinctStates: 3_982, generatedStates: 15_029, depth: 22)
-    // Agreement does not depend on time.
+    // Agreement does not depend on timing.
     Model("three rounds, short timeouts", Tendermint<3>(lastRound: 2, timeoutsSuffice: false)).symmetric()
       .checking(
         "agreement", "a process gives up its lock", "round, lockedRound and validRound never fall",
@@ -248,7 +248,7 @@ struct Tendermint<let correct: Int>: Specification {
       .expects(.violates("all decide"))
     // One process has locked a value, and the next proposer does not know.
     Model("short timeouts", Tendermint<3>(timeoutsSuffice: false)).symmetric().expects(.violates("all decide"))
-    // A proposer that has precommitted nil proposes against the lock of another process.
+    // A proposer that has precommitted nil proposes a value that conflicts with another process's lock.
     Model("no validValue", Tendermint<3>(proposesValidValue: false)).symmetric().expects(.violates("all decide"))
 
     Scenario("a faulty proposer is replaced", Tendermint<3>()) {

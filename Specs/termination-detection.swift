@@ -17,7 +17,7 @@ struct TerminationDetection<let nodes: Int, let limit: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var active: Node.Set
-    /// How many messages are on their way to each node.
+    /// How many messages are in flight to each node.
     var pending = Node.Map<Bounded<0, limit>>(0)
     var terminationDetected = false
 
@@ -32,7 +32,7 @@ struct TerminationDetection<let nodes: Int, let limit: Int>: Specification {
 
   func seemsTerminated(_ s: State) -> Bool { countsMessages ? s.isTerminated : s.active.isEmpty }
 
-  /// Whether the last active node becomes passive.
+  /// Whether the system would seem to have terminated if node i became passive.
   func seemsTerminated(_ s: State, without i: Node) -> Bool {
     var s = s
     s.active.remove(i)

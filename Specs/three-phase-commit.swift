@@ -75,7 +75,7 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
     } then: { s, i in
       s.phase[i] = .committed
     }
-    // A coordinator that waits can also give up.
+    // A coordinator or backup that is still waiting may abort.
     Action("Abort", for: Site.self, fairness: .weak) { s, i in
       leads(s, i) && s.phase[i] == .waiting && (isAligned(s, i) || i != 0 && !backupAligns)
     } then: { s, i in

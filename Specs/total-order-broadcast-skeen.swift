@@ -25,7 +25,7 @@ struct SkeenBroadcast<let processes: Int>: Specification {
 
   enum Processes {}
   typealias Process = ID<Processes, processes>
-  /// A message has the name of its sender.
+  /// A message is identified by its sender.
   typealias Message = Process
   typealias Time = Bounded<0, 12>
 
@@ -117,7 +117,7 @@ struct SkeenBroadcast<let processes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.network.isEmpty }
 
   static var models: Models {
-    // TLC has found the same counts for that module.
+    // TLC has found the same counts for the TLA+ module `skeen`.
     Model("two processes", SkeenBroadcast<2>())
       .expects(.holds, distinctStates: 954, generatedStates: 2_445, depth: 15)
     Model("messages overtake each other", SkeenBroadcast<2>(transport: .unordered))

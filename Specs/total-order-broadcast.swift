@@ -15,8 +15,8 @@ import DistCheck
 /// takes consensus. Total order broadcast and consensus are equally hard. (Chandra and Toueg, "Unreliable Failure
 /// Detectors for Reliable Distributed Systems", 1996.)
 ///
-/// Assumptions: messages are slow and reordered, and not lost, not even when their sender crashes. A message is on its
-/// way to everybody who has not delivered it. How a process knows what comes before a message is shown in
+/// Assumptions: messages are slow and reordered, and not lost, not even when their sender crashes. A message is in
+/// flight to everybody who has not delivered it. How a process knows what comes before a message is shown in
 /// ``CausalBroadcast``. Only the number of messages is bounded.
 struct SequencerBroadcast<let processes: Int, let messages: Int>: Specification {
   /// Whether the others follow the sequencer, which is process 0. Otherwise the order is only causal.

@@ -36,14 +36,14 @@ struct TransactionalOutbox<let orders: Int>: Specification {
 
     // The shop's database.
     var database = Order.Set()
-    /// A row is numbered when its transaction begins, here like its order. It appears when that commits, which may be
-    /// after a row with a higher number.
+    /// A row is numbered when its transaction begins, here with its order's number. It becomes visible on commit, which
+    /// may be after a row with a higher number.
     var outbox = Order.Set()
     /// The row at which the relay resumes, if it does not delete rows.
     var nextRow: Row = 0
 
     var broker = Network<4, Message>(.unordered)
-    /// What has left the warehouse, and what has left it twice.
+    /// The orders that have been shipped, and those that have been shipped twice.
     var shipped = Order.Set()
     var shippedTwice = Order.Set()
   }

@@ -28,7 +28,7 @@ struct TrueTime<let leaders: Int>: Specification {
     /// What the paper calls s: the timestamp of each leader's transaction, once it has started.
     var timestamp = Leader.Map<Time?>(nil)
     var committed = Leader.Set()
-    /// The transactions that were over when this one started.
+    /// For each transaction, the transactions that had committed when it started.
     @Ghost var earlier = Leader.Map(Leader.Set())
   }
 

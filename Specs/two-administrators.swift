@@ -33,7 +33,7 @@ struct TwoAdministrators<let sites: Int>: Specification {
   struct State {
     var administrator = Site.Processes<Administrator>()
     var store: Store<Single, 1, Site.Set, 4>
-    // The balancer.
+    // The load balancer's state.
     var loaded = Site.Set.all
     var routes = Site.Set.all
 

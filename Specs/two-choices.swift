@@ -57,7 +57,7 @@ struct TwoChoices<let bins: Int>: Specification {
 /// Here there are only a few servers, and each has room for three jobs.
 struct Supermarket<let servers: Int>: Specification {
   var choices = 2
-  /// Each server finishes one job in a unit of time.
+  /// The arrival rate per server. It equals the offered load, because each server finishes one job per unit of time.
   var utilisation: Fraction = 0.8
 
   typealias Server = ID<Servers, servers>

@@ -38,13 +38,13 @@ struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Spec
 
   struct Version: Equatable {
     var value: Value
-    /// What its client had read.
+    /// The writes that the client had read before it wrote this value.
     var past: VersionVector
     /// The write itself: this is write `number` of `entry`.
     var entry: Client
     var number: Bounded<0, writes>
 
-    /// The past and the write itself.
+    /// The version vector that covers both `past` and the write itself.
     var vector: VersionVector {
       var vector = past
       vector[entry] = number
@@ -98,7 +98,7 @@ struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Spec
     } then: { s, c, r in
       s.answer(c, r)
     }
-    // The answer to a write is what the server has then.
+    // A client writes a value, and the server replies with all the versions that it then holds.
     Action("Put", for: Client.self, Server.self) { s, c, r in
       s.written < .max && (!replacesAll || s.heard[r].isSubset(of: s.read[c]))
     } then: { s, c, r in

@@ -1,7 +1,7 @@
 // swift-tools-version: 6.3
 import PackageDescription
 
-// A package of your own that checks a specification inside its tests. In yours, depend on distcheck by its URL.
+// An example package that checks a specification in its tests. In your own package, depend on distcheck by its URL.
 let package = Package(
   name: "CheckInATest",
   dependencies: [.package(name: "distcheck", path: "../..")],

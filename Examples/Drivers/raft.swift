@@ -1,6 +1,6 @@
 import DistCheck
 
-/// What every Raft promises. The specification is thin: a driver lists the steps and reports the state.
+/// The guarantees of any Raft implementation. This file has only properties: a driver supplies the steps and states.
 struct Raft<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   typealias Number = Bounded<0, 1000>
@@ -9,7 +9,7 @@ struct Raft<let nodes: Int>: Specification {
 
   struct Entry: Equatable {
     var term: Number
-    /// Proposals count from 1. The empty entry of a new leader has 0.
+    /// Proposals are numbered from 1. A new leader's empty entry has the value 0.
     var value: Number
   }
 

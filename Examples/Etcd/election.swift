@@ -8,7 +8,7 @@ import DistCheck
 ///
 /// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014.
 ///
-/// Assumed: messages can be lost, delayed, duplicated and reordered. A node can crash at any time, and starts again
+/// Assumptions: messages can be lost, delayed, duplicated and reordered. A node can crash at any time, and starts again
 /// with its term and its vote. The members of the cluster do not change.
 ///
 /// The replicated log is left out. So a node may refuse any vote, and may vote for a candidate whose log is behind.
@@ -99,7 +99,7 @@ struct Election<let nodes: Int, let terms: Int>: Specification {
       s.votes[n] = []
     }
 
-    /// The crash itself is no step, and neither is a pause: a node that is down is merely silent.
+    /// The crash itself is not a step, and neither is a pause: a node that is down is merely silent.
     Action("Restart", for: Node.self) { _, _ in
       true
     } then: { s, n in

@@ -1,10 +1,10 @@
 import DistCheck
 
-/// The log files of etcd, one for each node: what their lines say of ``Election``.
+/// Maps etcd's log files, one for each node, to the steps of ``Election``.
 struct EtcdLog<let nodes: Int, let terms: Int>: LogMapping {
   typealias Spec = Election<nodes, terms>
 
-  /// The nodes share the clock of one machine, and etcd cuts times to milliseconds.
+  /// The nodes share the clock of one machine, and etcd truncates timestamps to milliseconds.
   var order: LogOrder { .partial(skew: 0.002) }
 
   static func parts(_ line: LogValue) throws -> LogValue? {

@@ -1,6 +1,6 @@
 import DistCheck
 
-/// A lease: one client holds it until it gives it back, or until it expires. A client cannot see when that is.
+/// A lease that one client holds until it is released or expires. Clients cannot see when it expires.
 ///
 ///     distcheck history lease.ndjson --object lease.swift
 ///

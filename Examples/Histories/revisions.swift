@@ -31,7 +31,7 @@ struct RevisionedStore: RecordedObject {
     case .get(let key): return .entry(entries[key])
     case .transaction(let conditions, let writes):
       let succeeds = conditions.allSatisfy { key, revision in entries[key]?.revision ?? 0 == revision }
-      // Deleting a key that does not exist is no change.
+      // Deleting a key that does not exist does not count as a change.
       if succeeds, writes.contains(where: { key, value in value != nil || entries[key] != nil }) {
         revision += 1
         for (key, value) in writes { entries[key] = value.map { Entry(value: $0, revision: revision) } }

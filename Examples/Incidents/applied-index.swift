@@ -8,8 +8,8 @@ import DistCheck
 /// before it takes the lock. A commit in that gap stores the index without the data, and after a crash the member skips
 /// the entry.
 ///
-/// Half a fix advances the index after the applier has released the lock. A commit and a crash in that gap make the
-/// member apply the entry twice. This half fix is the model's, and was not shipped.
+/// A partial fix advances the index after the applier has released the lock. A commit and a crash in that gap make the
+/// member apply the entry twice. This variant exists only in the model, and was not shipped.
 ///
 /// The fix, which was shipped, advances the index under the lock: https://github.com/etcd-io/etcd/pull/13854
 struct AppliedIndex: Specification {

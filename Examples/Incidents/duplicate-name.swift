@@ -5,8 +5,8 @@ import DistCheck
 ///
 /// The daemon creates a network only if its name is free. But two requests can both find the name free.
 ///
-/// Half a fix, which is the model's, checks again just before it adds the network. Both requests can pass that too.
-/// The fix locks the name before the check. It follows a proposal, not a shipped patch.
+/// Our own partial fix checks again just before it adds the network, but both requests can pass that check too. The
+/// full fix locks the name before the check. It follows a proposal, not a shipped patch.
 /// https://github.com/moby/moby/pull/20911
 struct DuplicateName: Specification {
   enum Names {}

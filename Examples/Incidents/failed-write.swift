@@ -4,12 +4,12 @@ import DistCheck
 /// Report: https://github.com/hashicorp/vault/issues/2028
 ///
 /// Vault writes a secret to its storage backend, and keeps a copy in a cache. If the backend fails, the client gets an
-/// error, but the cache takes the secret all the same. Reads return it until Vault restarts, and then it is gone.
+/// error, but the cache stores the secret anyway. Reads return it until Vault restarts, and then it is gone.
 ///
-/// Half a fix, which is the model's, takes the secret out of the cache again after an error. A read can come in between.
+/// Our own partial fix evicts the secret from the cache after an error, but a read can get there first.
 /// The fix caches a secret only if the backend has confirmed the write, as later versions of Vault do.
 ///
-/// In the report's example the backend refuses the write. Here the write times out, which leaves its outcome open.
+/// In the report's example the backend refuses the write. Here the write times out, which leaves its outcome unknown.
 /// Those later versions also lock each key, and let reads fill the cache. The model leaves both out.
 struct FailedWrite: Specification {
   enum Policy { case cacheAlways, evictOnError, cacheOnSuccess }

@@ -7,7 +7,7 @@ import DistCheck
 /// A task that is cancelled while it waits leaves the connection open. The next task then reads the reply that was
 /// meant for the cancelled one. In the model, a timeout cancels the task.
 ///
-/// Half a fix, which was shipped, shields pipelines from cancellation. But it misses plain commands, so the bug was
+/// A partial fix, which was shipped, shields pipelines from cancellation. But it misses plain commands, so the bug was
 /// reported again: https://github.com/redis/redis-py/issues/2665
 ///
 /// The fix, also shipped, closes the connection when a read is interrupted: https://github.com/redis/redis-py/pull/2695

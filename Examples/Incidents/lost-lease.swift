@@ -7,8 +7,8 @@ import DistCheck
 /// reads a value from a store and writes it back, increased by one. But the wait does not watch the client's own key.
 /// If the lease expires meanwhile, Lock still succeeds. The next client gets the lock too, and an update is lost.
 ///
-/// Half a fix, which was shipped, checks the key after the wait. But the lease can expire right after that check, as
-/// the report warns. The fix is the model's, since no patch to the lock can close that gap. Each request carries the
+/// A partial fix, which was shipped, checks the key after the wait. But the lease can expire right after that check, as
+/// the report warns. The full fix is our own, since no patch to the lock can close that gap. Each request carries the
 /// key's revision as a fencing token, and the store refuses a token that is older than one it has seen.
 struct LostLease<let clients: Int>: Specification {
   typealias Client = ID<Clients, clients>

@@ -7,7 +7,7 @@ import DistCheck
 /// informer lists again, and queues a deletion for each pod of the index that the list lacks. But a pod whose creation
 /// still waits in the queue is not in the index yet. It gets no deletion, enters the index, and stays there.
 ///
-/// Half a fix, which is the model's, looks for missing pods in the queue instead, and so overlooks those in the index.
+/// Our own partial fix looks for missing pods in the queue instead, and so overlooks those in the index.
 /// The fix, which was shipped, looks in both. https://github.com/kubernetes/kubernetes/pull/115620
 struct MissedDelete: Specification {
   typealias Cluster = WatchedStore<Single, 1, Bool, 1, 2>

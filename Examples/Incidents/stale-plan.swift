@@ -7,11 +7,11 @@ import DistCheck
 /// one, and write it to each endpoint in Route 53. Then they delete old plans. A slow enactor can write its plan long
 /// after its check, over a newer one. The clean-up of a fast enactor deletes that plan, and the endpoint has no address.
 ///
-/// Both fixes are the model's. Half a fix checks before each write, but an enactor can stall there too. The fix also
+/// Both fixes are our own. A partial fix checks before each write, but an enactor can stall there too. The fix also
 /// makes the write depend on the version that the check saw, and checks again if the write is refused.
 ///
 /// The model has two enactors instead of three, and each runs once. Its clean-up deletes all older plans, where the real
-/// one deleted only much older plans. That the check reads the first endpoint is the model's choice too.
+/// one deleted only much older plans. We also chose to let the check read the first endpoint.
 struct StalePlan: Specification {
   enum Enactors {}
   typealias Enactor = ID<Enactors, 2>

@@ -1,16 +1,16 @@
 import DistCheck
 
-/// Kubernetes: a kubelet reads the past, and starts a pod that has moved to another node.
+/// Kubernetes: a kubelet reads stale data, and starts a pod that has moved to another node.
 /// Report: https://github.com/kubernetes/kubernetes/issues/59848
 ///
 /// A controller deletes a pod, waits until its kubelet has stopped it, and creates it again on another node. Kubelets
 /// list the pods through any API server, which answers from a cache. If that cache is behind, the first kubelet sees
 /// the old pod again and starts it. Two nodes then run a pod of the same name.
 ///
-/// Half a fix, which was shipped, asks for nothing older than the last version seen. But a kubelet forgets that version
-/// when it restarts. https://github.com/kubernetes/kubernetes/pull/83520
+/// A partial fix, which was shipped, asks for nothing older than the last version seen. But a kubelet forgets that
+/// version when it restarts. https://github.com/kubernetes/kubernetes/pull/83520
 ///
-/// The fix also takes the first list only from a cache that is current. This fix is the model's: it follows a design
+/// The fix also takes the first list only from a cache that is current. This fix is our own: it follows a design
 /// proposal, not a shipped patch. https://github.com/kubernetes/enhancements/pull/1404
 struct StaleRead: Specification {
   enum APIServers: NamedKind { static var name: String { "api" } }

@@ -7,7 +7,7 @@ import DistCheck
 /// compare-and-set. It sends that request again after a timeout, and removes its file if the swap was refused. But the
 /// catalog may refuse the second request because the first one has succeeded.
 ///
-/// Half a fix looks into the table's history before it removes the file, also after the last timeout. But a request
+/// A partial fix looks into the table's history before it removes the file, also after the last timeout. But a request
 /// can still be in flight then. The fix keeps the file whenever the outcome is unknown.
 struct TableCommit<let writers: Int>: Specification {
   typealias Writer = ID<Writers, writers>

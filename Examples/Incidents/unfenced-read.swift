@@ -8,8 +8,8 @@ import DistCheck
 /// ledger as empty if two bookies lack it. But one of these two can be the unfenced bookie, which takes the entry later.
 /// The reporter found this with a TLA+ specification.
 ///
-/// Half a fix, which is the model's, waits until all bookies are fenced. One lost request then stops the recovery.
-/// The fix, which was shipped, lets each read of a recovery fence too. https://github.com/apache/bookkeeper/pull/2616
+/// Our own partial fix waits until all bookies are fenced. One lost request then stops the recovery.
+/// The fix, which was shipped, also fences on each recovery read. https://github.com/apache/bookkeeper/pull/2616
 ///
 /// The model has one entry, and loses only fencing messages. It leaves out retries, the metadata in ZooKeeper, and the
 /// rest of a recovery that finds the entry.

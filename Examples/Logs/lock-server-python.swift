@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Logs of lock_server.py: what they say of ``LockServer``.
+/// Maps the logs of lock_server.py to the steps of ``LockServer``.
 struct LockServerLog<let clients: Int>: LogMapping {
   typealias Spec = LockServer<clients>
   typealias Client = Spec.Client

@@ -2,7 +2,7 @@ import DistCheck
 
 /// A lock with a lease: a server grants it to one client at a time, and takes it back when the lease runs out.
 ///
-/// Assumed: clients can be slow. One whose lease has run out may still believe that it holds the lock, and release it later.
+/// Assumptions: a slow client may still believe that it holds the lock after its lease expires, and release it later.
 struct LockServer<let clients: Int>: Specification {
   enum Clients {}
   typealias Client = ID<Clients, clients>
@@ -10,7 +10,7 @@ struct LockServer<let clients: Int>: Specification {
   struct State: BitwiseCopyable {
     /// Clients that have asked and have no answer yet.
     var waiting = Client.Set()
-    /// Whose lease runs.
+    /// The client that holds the current lease, if any.
     var holder: Client?
   }
 
@@ -35,7 +35,7 @@ struct LockServer<let clients: Int>: Specification {
     } then: { s in
       s.holder = nil
     }
-    /// Comes too late if the lease has run out, and then changes nothing.
+    /// A release has no effect if the client's lease has already expired.
     Action("Release", for: Client.self) { s, c in
       !s.waiting.contains(c)
     } then: { s, c in

@@ -10,7 +10,7 @@ struct ABD<let readers: Int>: Specification {
   var writes = 1, reads = 2, writesBack = true
 
   struct Copy: Variables { var label = 0 }
-  /// `floor` is the label that had been returned when the read began.
+  /// `floor` is the greatest label of any operation that had finished when the read began.
   struct Read: Variables { var labels = Replica.Answers<Int>(), label = 0, floor = 0 }
   struct State: Variables {
     var writer = Single.Processes<Copy>(), reader = Reader.Processes<Read>(), replica = Replica.Processes<Copy>()

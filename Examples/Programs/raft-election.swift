@@ -7,7 +7,7 @@ struct RaftElection: Specification {
   typealias Server = ID<Servers, 3>
   var terms = 1, storesVote = true
 
-  /// `campaign` is the term in which the server was a candidate last.
+  /// `campaign` is the latest term in which the server was a candidate.
   struct Locals: Variables { var term = 0, votedFor: Server?, campaign = 0, votes = Server.Set() }
   struct State: Variables {
     var server = Server.Processes<Locals>()

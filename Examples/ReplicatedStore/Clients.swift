@@ -1,6 +1,6 @@
 import Foundation
 
-/// Writes one version after the other.
+/// Runs the writer, which keeps writing new versions.
 func runWriter(_ node: Node) throws {
   var client = Client(node: node)
   for number in 1... {
@@ -10,13 +10,13 @@ func runWriter(_ node: Node) throws {
   }
 }
 
-/// Reads again and again.
+/// Runs a reader, which keeps reading the newest version and writing it back to a majority.
 func runReader(_ node: Node) throws {
   var client = Client(node: node)
   while true {
     try node.log("BeginRead")
     var newest = Version()
-    // No replica stores version 0, but all answer.
+    // Sending version 0 acts as a query: no replica stores it, but each replies with its own version.
     try client.send(newest) { answer in
       try node.log("Hear", version: answer.version.number, from: answer.from)
       if answer.version.number > newest.number { newest = answer.version }
@@ -41,7 +41,7 @@ private struct Client {
       for replica in silent { try node.send(version, request: request, to: replica) }
       let patience = ContinuousClock.now + .milliseconds(20)
       while !isDone(), let answer = try node.receive(until: patience) {
-        // What answers an earlier request comes too late.
+        // Ignore late replies to earlier requests, and duplicate replies.
         guard answer.request == request, silent.remove(answer.from) != nil else { continue }
         try hear(answer)
       }

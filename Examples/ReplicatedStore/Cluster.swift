@@ -1,6 +1,6 @@
 import Foundation
 
-/// All processes of the store: starts them, kills a replica now and then, and hands the lines that they log to the monitor.
+/// Starts all of the store's processes, kills a replica now and then, and passes their log lines to the monitor.
 struct Cluster {
   private let arguments: [String]
   private let pipe = Pipe()
@@ -15,7 +15,7 @@ struct Cluster {
     }
   }
 
-  /// Runs until there are so many lines, the specification does not allow one, or the time is over.
+  /// Runs until `count` lines have been logged, a line violates the specification, or the timeout expires.
   ///
   /// - Returns: Whether the specification allows every line, and no process has failed.
   mutating func run(lines count: Int, timeout: Duration) throws -> Bool {
@@ -34,7 +34,7 @@ struct Cluster {
     }
     let failed = processes.filter { !$0.value.isRunning }.keys
     kill(Node.all)
-    // What they logged last is still in the pipe.
+    // The last lines that the processes logged are still in the pipe.
     while monitor.fits, let line = lines.next(until: .now) { try monitor.observe(line) }
     print(monitor.summary)
     for name in failed { print("\(name) has failed") }

@@ -1,7 +1,7 @@
 import DistCheck
 import Foundation
 
-/// Follows the store through its specification while it runs, and measures what that costs.
+/// Checks the running store against its specification, and measures how long the checks take.
 struct Monitor {
   private let log: LogMonitor<ReplicatedStoreLog>
   private var costs: [Duration] = []
@@ -23,7 +23,7 @@ struct Monitor {
     }
   }
 
-  /// What this thread has computed: to wait for a processor is no cost of the monitor.
+  /// This thread's CPU time. Time spent waiting for a processor should not count towards the monitor's cost.
   private static var processorTime: Duration {
     var time = timespec()
     clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
@@ -39,7 +39,7 @@ struct Monitor {
   }
 }
 
-/// The lines that come out of a pipe.
+/// Reads a pipe line by line.
 struct Lines {
   private let file: Int32
   private var text: [UInt8] = []

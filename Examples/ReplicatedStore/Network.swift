@@ -1,7 +1,7 @@
 import Foundation
 
-/// Datagrams between the processes of a run, over the loopback interface. One in ten is lost; the others take up to five
-/// milliseconds, so that they overtake each other.
+/// Sends datagrams between the processes of a run, over the loopback interface. One in ten is lost; the others take up
+/// to five milliseconds, so that they overtake each other.
 final class Network {
   #if canImport(Glibc)
     private let socket = Glibc.socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0)
@@ -11,7 +11,7 @@ final class Network {
   private let run: pid_t
   private var inFlight: [(due: ContinuousClock.Instant, datagram: Data, port: Int)] = []
 
-  /// - Parameter run: A number that no other run has at the same time: each has an address of its own.
+  /// - Parameter run: A number that is unique among concurrent runs, so that each run gets its own address.
   init(run: pid_t, port: Int) throws {
     self.run = run
     let result = withAddress(port) { bind(socket, $0, $1) }
@@ -23,7 +23,7 @@ final class Network {
     inFlight.append((.now + .milliseconds(5) * drand48(), datagram, port))
   }
 
-  /// The next datagram; nil if none has come by the deadline. What is to be sent is sent while it waits.
+  /// Returns the next datagram, or nil at the deadline. While waiting, it sends any delayed datagrams that become due.
   func receive(until deadline: ContinuousClock.Instant) -> Data? {
     while true {
       let now = ContinuousClock.now
@@ -42,12 +42,12 @@ final class Network {
     }
   }
 
-  /// Calls the body with the address 127.x.y.z of a port, where x, y and z are the number of the run.
+  /// Calls `body` with the socket address 127.x.y.z for a port, where x, y and z encode the run number.
   private func withAddress<Result>(_ port: Int, _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result) -> Result {
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     #if os(macOS)
-      // There is only one such address, so the number of the run goes into the port.
+      // macOS has only one loopback address, so the run number goes into the port instead.
       address.sin_port = UInt16(10_000 + Int(run) % 4_000 * 8 + port % 8).bigEndian
       address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
     #else
@@ -60,7 +60,7 @@ final class Network {
   }
 }
 
-/// Waits until there is something to read, or for the deadline.
+/// Waits until there is something to read, or until the deadline passes.
 func isReadable(_ file: Int32, until deadline: ContinuousClock.Instant) -> Bool {
   var request = pollfd(fd: file, events: Int16(POLLIN), revents: 0)
   let wait = (deadline - .now) / .milliseconds(1)

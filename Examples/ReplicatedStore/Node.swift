@@ -1,15 +1,15 @@
 import Foundation
 
-/// What the store keeps: a value, and which one it is of all that were written.
+/// A stored value and its version number.
 struct Version: Codable {
   var number = 0
   var value = ""
 }
 
-/// What a client sends to a replica, and what that answers.
+/// A client's request to a replica, or the replica's reply.
 struct Message: Codable {
   var from: String
-  /// Which request of the client it is, or answers.
+  /// The number of the client's request. A reply carries the same number.
   var request: Int
   var version: Version
   /// The sender's vector clock.
@@ -22,13 +22,13 @@ struct LogLine: Codable {
   var process: String
   var version: Int?
   var from: String?
-  /// A vector clock: how many lines of each process come before this one, which counts itself.
+  /// A vector clock: the number of lines from each process up to and including this line.
   var seen: [String: Int]
   /// Seconds since the machine was started.
   var time = ProcessInfo.processInfo.systemUptime
 }
 
-/// What every process of the store has: messages and a log, and the vector clock that both carry.
+/// The networking and logging of one process. Its messages and log lines both carry its vector clock.
 final class Node {
   static let replicas = ["replica-0", "replica-1", "replica-2"]
   static let all = replicas + ["writer", "reader-0", "reader-1"]
@@ -43,7 +43,7 @@ final class Node {
     self.name = name
     network = try Network(run: run, port: Self.port(of: name))
     let path = folder.appending(path: "\(name).ndjson")
-    // After a crash the clock goes on from the last line.
+    // After a crash the vector clock resumes from the last logged line.
     if let last = try Data(contentsOf: path).split(separator: UInt8(ascii: "\n")).last {
       seen = try JSONDecoder().decode(LogLine.self, from: last).seen
     }
@@ -53,10 +53,10 @@ final class Node {
 
   private static func port(of name: String) -> Int { 7001 + all.firstIndex(of: name)! }
 
-  /// Logs a step: after it has taken effect, and before another process can hear of it.
+  /// Logs a step. Call this after the step has taken effect, and before another process can hear of it.
   ///
-  /// The line goes to the file of this process, and to the monitor by standard output. That is one pipe for all processes, so
-  /// the lines in it are in an order in which they can have happened: whatever depends on a line is written after it.
+  /// The line goes to this process's log file, and to the monitor through standard output. All processes share that
+  /// pipe, so the monitor receives the lines in causal order: an event is always written after its causes.
   func log(_ event: String, version: Int? = nil, from: String? = nil) throws {
     seen[name, default: 0] += 1
     let encoder = JSONEncoder()

@@ -1,19 +1,19 @@
 import Foundation
 
-/// Keeps the newest version that it is sent, and answers every message with what it has.
+/// Runs a replica, which keeps the newest version that it has received and sends it in reply to every message.
 ///
-/// - Parameter savesEvery: 1, if a crash is to forget nothing. With 100 only every hundredth version is saved, and the
-///   replica says of the others, too, that it has stored them: that is the bug.
+/// - Parameter savesEvery: With 1, every version survives a crash. With 100, the replica saves only every hundredth
+///   version but still acknowledges all of them, which is the deliberate bug.
 func runReplica(_ node: Node, folder: URL, savesEvery: Int) throws {
   let file = folder.appending(path: "\(node.name).json")
   var stored = (try? JSONDecoder().decode(Version.self, from: Data(contentsOf: file))) ?? Version()
   try node.log("Start", version: stored.number)
-  // It ends when nobody has asked for anything for a while.
+  // The replica exits after five seconds without a request.
   while let message = try node.receive(until: .now + .seconds(5)) {
     if message.version.number > stored.number {
       stored = message.version
       if stored.number.isMultiple(of: savesEvery) {
-        // Replaces the file as a whole. To outlive the machine, and not only the process, it would have to be synced.
+        // Replace the file atomically. This survives a process crash; surviving a power cut would also need a sync.
         try JSONEncoder().encode(stored).write(to: file, options: .atomic)
       }
       try node.log("Store", version: stored.number)

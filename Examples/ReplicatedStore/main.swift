@@ -1,14 +1,14 @@
 import Foundation
 
-// A replicated store that is watched by its specification. For a few seconds its six processes read and write, lose messages
-// and crash:
+// A replicated store that is checked against its specification. For a few seconds its six processes read and write,
+// lose messages and crash:
 //
 //     ReplicatedStore FOLDER [--bug] [--seed NUMBER]
 //
 // The program writes each process's log and each replica's saved data to FOLDER. It exits with code 1 if its behaviour
 // violates the specification. Documentation/Logs.md explains this example.
 
-/// Whatever goes wrong, no process outlives this.
+/// Kill the process after ten minutes, in case something hangs.
 alarm(600)
 
 func value(of option: String) -> String? {

@@ -1,12 +1,12 @@
 import DistCheck
 
-/// Logs of the program in this folder, one file for each process: what their lines say of ``ReplicatedStore``.
+/// Maps the logs of the program in this folder, one file for each process, to the steps of ``ReplicatedStore``.
 struct ReplicatedStoreLog: LogMapping {
-  /// As many replicas and readers as the program starts, and more versions than it can write in a run.
+  /// The sizes match the program's replicas and readers, with room for more versions than a run can write.
   typealias Spec = ReplicatedStore<3, 2, 9_999>
 
-  /// The clocks of the lines say what happened before what, as far as messages tell. Times say the rest, up to a millisecond:
-  /// the processes are on one machine, so they have the same time.
+  /// Vector clocks order the lines that are linked by messages. Timestamps order the rest to within a millisecond,
+  /// because all processes share the clock of one machine.
   var order: LogOrder { .partial(skew: 0.001) }
 
   var identitiesComeFromLines: Bool { true }
@@ -29,7 +29,7 @@ struct ReplicatedStoreLog: LogMapping {
         event.is(name, replica, version)
       } else {
         event.is(name, replica)
-        // The crash may have come when a version was saved, but not yet logged.
+        // The replica may have crashed after saving a version but before logging it.
         event.is(steps: event.step("Store", replica, version), event.step(name, replica))
         event.after("version", is: version) { s in s.stored[replica] }
       }

@@ -1,6 +1,6 @@
 import DistCheck
 
-/// A value that several replicas keep, so that it outlives the crash of some. One client writes it, others read it.
+/// A value that is replicated so that it survives the crash of some replicas. One client writes it, and others read it.
 ///
 /// A write sends a new version to all replicas, and ends when a majority has stored it. A read asks all replicas, and takes
 /// the newest version that a majority answers with. It ends when a majority has stored that version, too: otherwise the next
@@ -8,10 +8,10 @@ import DistCheck
 ///
 /// Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems", Journal of the ACM 42, 1995.
 ///
-/// Assumed: messages are lost, delayed, received twice and in any order. A replica can crash at any time, and starts again
-/// with what it has saved. Clients do not crash. A version is a number, and stands for the value that was written with it.
+/// Assumptions: messages can be lost, delayed, duplicated and reordered. A replica can crash at any time, and starts
+/// again with what it has saved. Clients do not crash. A version number stands for the value written with it.
 ///
-/// Nothing is claimed of liveness: a write or a read may go on forever.
+/// Liveness is not checked: a write or a read may go on forever.
 struct ReplicatedStore<let replicas: Int, let readers: Int, let versions: Int>: Specification {
   enum Replicas {}
   typealias Replica = ID<Replicas, replicas>
@@ -30,19 +30,19 @@ struct ReplicatedStore<let replicas: Int, let readers: Int, let versions: Int>: 
     /// The newest version that the writer has sent.
     var written: Version = 0
     var isWriting = false
-    /// What each replica answers with.
+    /// The version that each replica has in memory, and sends in its replies.
     var stored = Replica.Map<Version>(0)
-    /// What each replica would start again with.
+    /// The version that each replica has on disk, and would recover after a crash.
     var saved = Replica.Map<Version>(0)
     var reads = Reader.Map<Read?>(nil)
-    /// The newest version with which a write or a read has ended.
+    /// The newest version of any completed write or read.
     var ended: Version = 0
   }
 
   struct Read {
     /// What each replica had stored when the read began.
     var stored: Replica.Map<Version>
-    /// The newest version with which a write or a read had ended by then.
+    /// The newest version of any write or read that had completed when this read began.
     var ended: Version
     /// The replicas that have answered, and the newest version in their answers.
     var heard = Replica.Set()
@@ -87,7 +87,7 @@ struct ReplicatedStore<let replicas: Int, let readers: Int, let versions: Int>: 
         s.saved[r] = s.stored[r]
       }
     }
-    /// In the beginning, and after a crash. The crash itself is no step: a replica that is down is merely silent.
+    /// A replica starts, or restarts after a crash. The crash itself is not a step: a crashed replica is just silent.
     Action("Start", for: Replica.self) { _, _ in
       true
     } then: { s, r in
@@ -99,7 +99,7 @@ struct ReplicatedStore<let replicas: Int, let readers: Int, let versions: Int>: 
     } then: { s, c in
       s.reads[c] = Read(stored: s.stored, ended: s.ended)
     }
-    /// An answer can be late, but it is no older than the question.
+    /// A reply can be stale, but its version is at least the one that the replica had when the read began.
     Action("Hear", for: Reader.self, Replica.self, Version.self) { s, c, r, version in
       guard let read = s.reads[c] else { return false }
       return read.stored[r] <= version && version <= s.stored[r]

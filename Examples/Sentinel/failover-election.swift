@@ -7,8 +7,8 @@ import DistCheck
 ///
 /// It follows the events in the log of Redis 7.0.
 ///
-/// Assumed: messages can be lost, delayed, duplicated and reordered. There is one master, the set of sentinels does not
-/// change, and a sentinel never forgets its epoch or its vote. Failure detection and the failover itself are left out.
+/// Assumptions: messages can be lost, delayed, duplicated and reordered. There is one master, the set of sentinels does
+/// not change, and a sentinel never forgets its epoch or its vote. Failure detection and failover are left out.
 struct FailoverElection<let sentinels: Int, let epochs: Int>: Specification {
   enum Sentinels {}
   typealias Sentinel = ID<Sentinels, sentinels>

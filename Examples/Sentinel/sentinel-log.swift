@@ -6,7 +6,7 @@ struct SentinelLog: LogMapping {
 
   static var pattern: String? { #"^\d+:X (?<time>\d+ \w+ \d+ [\d:.]+) . (?<message>.*)"# }
 
-  /// The sentinels share the clock of one machine, and Redis cuts times to milliseconds.
+  /// The sentinels share the clock of one machine, and Redis truncates timestamps to milliseconds.
   var order: LogOrder { .partial(skew: 0.002) }
 
   /// The sentinel that wrote each file. A sentinel logs its own id only when it starts.

@@ -1,7 +1,7 @@
 import DistCheck
 
 extension GCounter {
-  /// Strong eventual consistency for any number of replicas and updates, by induction. The laws need no lemma.
+  /// Lemmas that prove strong eventual consistency for any number of replicas and updates. The merge laws need none.
   @PropertiesBuilder<State> var proof: Properties<State> {
     Inductive("updates are numbered without gaps") { s in s.hasNoGaps }
     Inductive("a replica has the highest count of its own") { s in
@@ -32,7 +32,7 @@ extension PNCounter {
     }
   }
 
-  /// Whether replica i has a lower count for g than replica j exactly if only j has seen such an operation of g.
+  /// Whether replica i's count for g is below j's exactly when j has seen such an operation by g that i has missed.
   func counts(_ operation: CounterOperation, in s: State, by half: (Payload) -> Counts) -> Bool {
     s.allPairs { i, j in
       let missing = s.delivered[j].subtracting(s.delivered[i])
@@ -45,6 +45,6 @@ extension PNCounter {
 }
 
 extension Replicas {
-  /// Whether the updates so far have the numbers from 1 on, so that the next number is new.
+  /// Whether the updates so far are numbered from 1 without gaps, so that the next number is new.
   var hasNoGaps: Bool { allDelivered.allSatisfy { u in u <= allDelivered.count } }
 }

@@ -94,7 +94,7 @@ struct Replicas<let n: Int, let updates: Int, Payload: Variables & Equatable, Op
   subscript(i: Replica) -> (payload: Payload, delivered: Subset<Update>) { (payload[i], delivered[i]) }
   var canUpdate: Bool { allDelivered != .all }
 
-  /// Updates replica g. The change is given the number of the update, which is unique.
+  /// Updates replica g. The `change` closure receives the update's unique number.
   mutating func update(_ g: Replica, _ operation: Operation, _ change: (inout Payload, Update) -> Void) {
     let number = Update(allDelivered.count + 1)
     change(&payload[g], number)

@@ -27,7 +27,7 @@ extension Paxos {
       .checking("an acceptor remembers what it has sent", "proposals are safe")
     // It takes three ballots for a leader to hear of two different votes.
     Model("agreement in three ballots", Paxos<3, 2, 2>()).symmetric().checking("agreement")
-    // Crashes can stop Paxos, but cannot make it wrong.
+    // Crashes can stop Paxos, but cannot make it choose two values.
     Model("agreement when a majority crashes", Paxos<3, 2, 1>(maxDown: 2)).symmetric().checking("agreement")
     // For `prove --any-size`: any number of acceptors, values and ballots.
     Model("all sizes", Paxos<3, 2, 1>()).checking("agreement", "votes are for proposals").onlyProved()

@@ -122,7 +122,7 @@ extension RaftProtocol {
     }
   }
 
-  /// Commitment makes that protection permanent.
+  /// These lemmas show that a committed entry is never overwritten, and that every later leader has it.
   @PropertiesBuilder<State> var commitmentLemmas: Properties<State> {
     Inductive("each committed entry has a term of commitment") { s in s.committedIn.count == s.committed.count }
     Inductive("a committed entry is at or before an anchor") { s in

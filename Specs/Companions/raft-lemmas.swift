@@ -11,7 +11,7 @@ extension RaftProtocol {
   /// Restarts are counted only so that the state constraint can limit them.
   var countsRestarts: Bool { !isUnbounded }
 
-  /// Whether the bounds of the model allow so many entries and terms.
+  /// Whether the bounds of the model allow this many entries and terms.
   func hasRoomFor(entries: Int, terms count: Int = 0) -> Bool { maxEntries >= entries && maxTerm >= count }
 
   @PropertiesBuilder<State> var lemmas: Properties<State> {
@@ -40,7 +40,7 @@ extension RaftProtocol {
         }
       }
 
-      /// Until a server goes on to a later term, it has the entries and the vote for which it is counted.
+      /// A server really has the entries and the vote that others count on, until it moves to a later term.
       Always("what a server counts is there") { s in
         Server.all.allSatisfy { i in
           s.role[i] == .follower

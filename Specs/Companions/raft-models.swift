@@ -2,8 +2,8 @@ import DistCheck
 
 // The models of raft.swift: their bounds, their initial states, and what each is expected to show.
 //
-// The actions are unbounded. The state constraint limits terms, logs, restarts, and messages in flight.
-// Log matching says nothing about logs of one entry, so the later models combine two entries with each other bound.
+// The actions are unbounded. The state constraint limits terms, logs, restarts, and messages in flight. Log matching
+// says nothing about logs of one entry, so the later models combine two entries with each of the other bounds.
 //
 // Differences from raft.tla, which reduce the number of states:
 // - A candidate votes for itself at once, instead of by a message to itself.
@@ -88,19 +88,19 @@ extension RaftProtocol {
     Model("four terms, any entry committed", Raft<3>(maxTerm: 4, transport: .unordered, commitsOnlyOwnTerm: false))
       .expects(.violates("leader completeness"))
 
-    // Once it is calm there is one more term, and one for each restart; the constraint has room for them.
+    // Once timeouts stop competing, it takes one more term, plus one per restart. The constraint allows for these.
     Model("timeouts stop competing", Raft<3>(maxTerm: 3, calmFrom: 2))
     Model("timeouts stop competing, a restart", Raft<3>(maxTerm: 4, maxRestarts: 1, calmFrom: 2, lemmasUpToTerm: 4))
       .nightly()
-    // Not one request for a vote arrives.
+    // With only weak fairness, every vote request can be lost.
     Model("messages lost for ever", Raft<3>(maxTerm: 3, calmFrom: 2))
       .fairness(.weak.each, of: "UpdateTerm", "HandleRequestVoteRequest", "HandleRequestVoteResponse")
       .expects(.violates("a leader stays")).nightly()
 
-    // A small part of "timeouts stop competing", on which mutants are tried.
+    // A smaller version of "timeouts stop competing", for mutation testing.
     Model("timeouts stop competing, no entries", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 2)).nightly()
 
-    // Two entries together with each other bound, from before the first election. Over `.unordered` nothing is lost.
+    // These models combine two entries with each of the other bounds. The `.unordered` transport loses no messages.
     Model("two entries, three terms", Raft<3>(maxTerm: 3, maxEntries: 2, transport: .unordered)).symmetric()
     Model("two entries, a restart", Raft<3>(maxEntries: 2, maxRestarts: 1, transport: .unordered)).symmetric()
     Model("two entries, reordered in one term", Raft<3>(maxTerm: 1, maxEntries: 2, maxMessages: 2)).symmetric()
@@ -108,7 +108,7 @@ extension RaftProtocol {
     Model("two entries, three terms, a restart", Raft<3>(maxTerm: 3, maxEntries: 2, maxRestarts: 1)).symmetric()
       .nightly()
     Model("two entries, reordered in two terms", Raft<3>(maxEntries: 2, maxMessages: 2)).symmetric().nightly()
-    // All bounds at once: there is room for each of the known bugs.
+    // This model raises all bounds at once, which makes it large enough to expose each of the known bugs.
     Model("all at once", Raft<3>(maxTerm: 3, maxEntries: 2, maxRestarts: 1, maxMessages: 2)).symmetric().nightly()
 
     // These leave out the first two elections, and begin where logs are about to conflict. They cover only what can
@@ -126,7 +126,7 @@ extension RaftProtocol {
         beginsWithTwoLeaders: true)
     ).nightly()
 
-    // Among three servers, one vote besides its own is all that a candidate needs, however it counts.
+    // With three servers, a candidate needs only one other vote, which would hide mistakes in counting votes.
     Model("four servers elect a leader", small: Raft<4>(maxTerm: 1, maxEntries: 0)).symmetric()
     // A leader restarts and is elected again, while a reply to its earlier request is still in flight.
     Model("a reply outlives a term", Raft<3>(maxRestarts: 1, maxMessages: 2, transport: .unordered)).symmetric()

@@ -48,7 +48,7 @@ extension RaftProtocol {
     return staysUp(i) && !waits && areEnough(Server.Set { j in s.isUpToDate(s.lastTerm(i), s.lastIndex(i), for: j) })
   }
 
-  /// Whether a message is a request that justifies this reply, and the role in which it leaves the server.
+  /// Whether request `m` justifies both this reply and the receiver's role after the step.
   func justifies(_ m: Packet<Server, Message>, _ reply: Message, _ before: State, _ after: State) -> Bool {
     let log = before.log[m.to]
     switch (m.body, reply) {
@@ -84,8 +84,8 @@ extension RaftProtocol {
     }
 
     if calmFrom < .max && maxTerm <= lemmasUpToTerm {
-      /// A server follows the leader of its term, and refuses a request only for a reason of figure 2. Otherwise there
-      /// would be needless elections, which calm timeouts hide.
+      /// A server follows the leader of its term, and refuses a request only for a reason given in figure 2. Otherwise
+      /// there would be needless elections, which go unnoticed once timeouts stop competing.
       Lemmas {
         Step("servers give way when they should") { before, after in
           after.network.allSatisfy { reply in
@@ -120,7 +120,7 @@ extension RaftProtocol {
       /// candidate of a calm term can lose, and a leader that stops costs one more election.
       Lemmas { Always("elections end once it is calm") { s in s.currentTerm.max <= calmFrom + 1 + stopping.count } }
       if maxEntries > 0 && (beginsWithTwoLeaders || !stopping.isEmpty) {
-        /// A leader that stops can take this knowledge with it, until its successor commits an entry.
+        /// If the leader stops, the others may not learn what is committed until its successor commits an entry.
         LeadsTo("all servers learn what is committed") { s in
           stopping.isEmpty
             ? s.committed.count == maxEntries

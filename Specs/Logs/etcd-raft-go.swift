@@ -46,7 +46,7 @@ struct EtcdRaftLog<
     let founders = survey.founders
     try log.names(Server.self, are: names)
     let voters = Server.Set { i in i.index < names.count && founders.contains(names[i.index]) }
-    // A rejection can be replayed only from an initial state of the specification, so keep that one where it is right.
+    // Keep the specification's own initial state if possible, since a rejected log can be replayed only from there.
     if voters != .all { initial = [specification.unstarted(founders: voters)] }
   }
 
@@ -92,7 +92,7 @@ struct EtcdRaftLog<
 
   // MARK: Messages
 
-  /// The message that a line shows is the last one in the outbox.
+  /// Maps a line that records a sent message. That message must be the last one in the sender's outbox.
   private func readSending(_ entry: LogValue, _ i: Server, _ event: inout LogEvent<Spec>) throws {
     let m = entry["msg"]
     let to = try m["to"].as(Server.self)

@@ -63,7 +63,7 @@ struct SafraTermination<let nodes: Int>: Specification {
   func isDetected(_ s: State) -> Bool { s.token.position == 0 && !s.active.contains(0) && probeSucceeds(s) }
 
   var actions: Actions<State> {
-    // The computation.
+    // The computation whose termination is to be detected.
     Action("Send", for: Node.self, Node.self) { s, i, j in
       s.active.contains(i) && i != j
     } then: { s, i, j in
@@ -100,7 +100,7 @@ struct SafraTermination<let nodes: Int>: Specification {
       s.colour[i] = .white
     }
 
-    // The result.
+    // Node 0 announces termination, and the nodes stop.
     Action("Announce", for: Node.self, fairness: .weak) { s, j in
       isDetected(s) && !s.told.contains(j)
     } then: { s, j in

@@ -1,6 +1,6 @@
 import DistCheck
 
-/// What a replicated text promises, in whatever order its updates arrive. The specification is thin.
+/// The guarantees of a replicated text, in whatever order its updates arrive. The driver supplies the steps.
 struct SharedText<let replicas: Int>: Specification {
   enum Edits {}
   typealias Replica = ID<Nodes, replicas>

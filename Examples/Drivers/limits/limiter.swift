@@ -10,12 +10,12 @@ struct Limiter<let keys: Int>: Specification {
   /// The only strategy to test; nil for all.
   var only: Strategy? = nil
 
-  /// The settings are in the state, so that `reset` tells them to the driver.
+  /// The settings are in the state, so that `reset` passes them to the driver.
   struct Settings: Variables {
     var strategy = Strategy.fixed
     var limit = 3
     var window = 5
-    /// The seconds of a `Tick`. No hit is ever exactly one window old, when the package may count it or not.
+    /// The length of a `Tick` in seconds. It avoids the ambiguous case of a hit that is exactly one window old.
     var tick = 2
   }
 

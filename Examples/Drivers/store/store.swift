@@ -5,13 +5,13 @@ import DistCheck
 /// The primary logs each write, copies it to the backup, and applies it when the backup has acknowledged it. A client
 /// repeats its write until the primary says that it is applied. The backup may take over at any time, in a new epoch.
 ///
-/// Assumed: at most one message is in flight to each node, and a newer one replaces it. A node that crashes restarts
-/// at once, with its epoch and its log.
+/// Assumptions: at most one message is in flight to each node, and a newer one replaces it. A node that crashes
+/// restarts at once, with its epoch and its log.
 struct PrimaryBackup<let clients: Int, let capacity: Int>: Specification {
   typealias Client = ID<Clients, clients>
   typealias Node = ID<Nodes, 2>
 
-  /// How often a backup may take over. This only bounds the model.
+  /// How many times a backup may take over. This only bounds the model.
   var failovers = 1
   /// Whether the primary confirms only what the backup has acknowledged.
   var waitsForBackup = true
@@ -22,7 +22,7 @@ struct PrimaryBackup<let clients: Int, let capacity: Int>: Specification {
     var sequence: Int
   }
 
-  /// An entry for the backup or, without a write, its acknowledgement.
+  /// A log entry for the backup, or the backup's acknowledgement if `write` is nil.
   struct Message: BitwiseCopyable, Equatable {
     var epoch: Int
     var index: Int

@@ -1,6 +1,6 @@
 import Foundation
 
-/// A log for distcheck: one JSON object a line, from any thread.
+/// Writes a log for distcheck, with one JSON object per line. It is safe to call from any thread.
 final class EventLog: @unchecked Sendable {
   private let file: FileHandle
   private let lock = NSLock()
@@ -10,7 +10,7 @@ final class EventLog: @unchecked Sendable {
     file = try FileHandle(forWritingTo: URL(fileURLWithPath: path))
   }
 
-  /// `try log.write("Grant", ["client": "worker-1", "holder": nil])`
+  /// Appends an event to the log, for example `try log.write("Grant", ["client": "worker-1", "holder": nil])`
   func write(_ event: String, _ fields: KeyValuePairs<String, Any?>) throws {
     var line: [String: Any] = ["event": event]
     for (name, value) in fields { line[name] = value ?? NSNull() }

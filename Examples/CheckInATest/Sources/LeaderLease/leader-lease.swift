@@ -1,14 +1,14 @@
 import DistCheck
 
-/// A leader by lease: who holds an unexpired lease believes to be the leader.
+/// Leader election with leases: a node believes that it is the leader while it holds an unexpired lease.
 ///
 /// Gray, Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency", 1989.
 /// The store grants a lease when the last one has expired by its own clock. Clocks drift apart by at most `drift` ticks;
-/// a holder that stops `drift` ticks early is safe, and one that does not is not.
+/// the protocol is safe only if a holder stops at least `drift` ticks early.
 struct LeaderLease<let nodes: Int>: Specification {
   /// How far a node's clock can be behind the store's.
   var drift = 1
-  /// How much earlier than its lease says a holder stops.
+  /// How many ticks before the end of its lease a holder stops acting as the leader.
   var margin = 1
 
   enum Nodes {}
