@@ -60,6 +60,7 @@ import Testing
       } then: { _ in
       }
     }
+
     let plain = try counts {
       Action("None") { s in
         s.pending != nil
@@ -99,6 +100,7 @@ import Testing
       } then: { _ in
       }
     }
+
     #expect(bound == plain)
     #expect(bound[0] > 1000)
   }
@@ -136,6 +138,7 @@ import Testing
       }
     }
     #expect(five == 3 * 2 * 3 * 2)
+
     let six = try instances {
       Action("Six", for: Bool.self, Three.self, Bool.self, Three.self, Bool.self, Bool.self) { s, a, b, c, d, e, f in
         b == d && f
@@ -144,6 +147,7 @@ import Testing
       }
     }
     #expect(six == 3 * 2 * 2 * 2)
+
     let seven = try instances {
       Action("Seven", for: Bool.self, Three.self, Bool.self, Three.self, Bool.self, Bool.self, Color.self) {
         s, a, b, c, d, e, f, g in
@@ -153,6 +157,7 @@ import Testing
       }
     }
     #expect(seven == 3 * 3 * 2)
+
     let eight = try instances {
       Action(
         "Eight", for: Bool.self, Bool.self, Bool.self, Bool.self, Bool.self, Bool.self, Bool.self, Color.self,

@@ -37,6 +37,7 @@ import TestSupport
     var bag = Bag<6, Element>()
     var counts = [Element: Int]()
     var seen: [[Element: Int]: [UInt8]] = [:]
+
     for _ in 0..<500 {
       let element = random(&generator)
       let total = counts.values.reduce(0, +)
@@ -47,11 +48,13 @@ import TestSupport
         bag.remove(element)
         counts[element] = count == 1 ? nil : count - 1
       }
+
       #expect(bag.count == counts.values.reduce(0, +) && bag.isEmpty == counts.isEmpty, "seed \(seed)")
       #expect(bag.multiplicity(of: element) == counts[element, default: 0], "seed \(seed)")
       #expect(bag.contains(element) == (counts[element] != nil), "seed \(seed)")
       let choices = (0..<bag.choiceCount).compactMap { bag.choice(at: $0) }
       #expect(choices.count == counts.count && Set(choices) == Set(counts.keys), "seed \(seed)")
+
       // Equal bags have equal bytes, whichever operations built them.
       let known = seen.updateValue(bytes(of: bag), forKey: counts)
       #expect(known == nil || known == bytes(of: bag), "seed \(seed)")
@@ -59,6 +62,7 @@ import TestSupport
       for (element, count) in counts { for _ in 0..<count { rebuilt.insert(element) } }
       #expect(rebuilt == bag && bytes(of: rebuilt) == bytes(of: bag), "seed \(seed)")
     }
+
     #expect(Set(seen.values).count == seen.count, "seed \(seed)")
   }
 

@@ -66,6 +66,7 @@ import Testing
     let n0 = Node(0)
     let n1 = Node(1)
     func isVote(_ reply: Reply) -> Bool { if case .vote = reply { true } else { false } }
+
     let cases: [(String, (State) -> Bool)] = [
       ("a == 1 || a == 2", { $0.a == 1 || $0.a == 2 }), ("s.a == s.b", { $0.a == $0.b }), ("-1 == a", { $0.a == -1 }),
       ("a == 0 || b == 0 && flag", { $0.a == 0 || $0.b == 0 && $0.flag }), ("!(a < b)", { $0.a >= $0.b }),
@@ -104,10 +105,12 @@ import Testing
       ("network.contains(n0→n1 .no)", { $0.network.contains { $0.from == n0 && $0.to == n1 && $0.body == .no } }),
       ("network.contains { m in m.to == owner }", { s in s.network.contains { $0.to == s.owner } }),
     ]
+
     let layout = try Layout.of(State.self)
     var random = SplitMix64(seed: 1)
     let states = (0..<400).map { _ in State(using: &random) }
     let values = states.map { state in withUnsafeBytes(of: state) { layout.value(at: $0.baseAddress!) } }
+
     for (text, isTrue) in cases {
       let expected = states.map(isTrue)
       let isRight = try values.map(condition(text).isTrue) == expected

@@ -53,6 +53,7 @@ import Testing
   @Test func boundedArithmetic() {
     typealias Small = Bounded<-3, 4>
     #expect(Small.min.value == -3 && Small.max.value == 4)
+
     for left in -3...4 {
       for right in -10...10 {
         // These expressions have to produce a `Small`.
@@ -74,6 +75,7 @@ import Testing
         }
       }
     }
+
     var value: Small = 2
     value += 2
     value -= 3
@@ -81,6 +83,7 @@ import Testing
     value += Signed(-1)
     value -= Bounded<1, 900>(3)
     #expect(value == -3)
+
     // Each closure uses its own variable, because an evaluation error in `-=` or `+=` skips the end of Swift's
     // exclusive access to the variable.
     expectFault("-4 is below -3, the lower end of a Bounded") {

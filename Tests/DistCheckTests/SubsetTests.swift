@@ -9,12 +9,14 @@ import TestSupport
     let all = (0..<Element.count).map { Element(ordinal: $0) }
     var subsets = [Subset<Element>()]
     var sets = [Set<Element>()]
+
     for _ in 0..<500 {
       let k = Int.random(in: 0..<subsets.count, using: &generator)
       let other = Int.random(in: 0..<subsets.count, using: &generator)
       let element = all.randomElement(using: &generator)!
       var subset = subsets[k]
       var set = sets[k]
+
       switch Int.random(in: 0..<9, using: &generator) {
       case 0, 1, 2:
         subset.insert(element)
@@ -37,6 +39,7 @@ import TestSupport
       default:
         subset = Subset { set.contains($0) }
       }
+
       #expect(Array(subset) == all.filter(set.contains), "seed \(seed)")
       #expect(subset.count == set.count && subset.isEmpty == set.isEmpty, "seed \(seed)")
       #expect(all.allSatisfy { subset.contains($0) == set.contains($0) }, "seed \(seed)")
@@ -49,6 +52,7 @@ import TestSupport
       #expect((bytes(of: subset) == bytes(of: subsets[other])) == (set == sets[other]), "seed \(seed)")
       let choices = (0..<subset.choiceCount).compactMap { subset.choice(at: $0) }
       #expect(choices == Array(subset), "seed \(seed)")
+
       subsets.append(subset)
       sets.append(set)
     }

@@ -17,6 +17,7 @@ import TestSupport
     let layout = try Layout.of(T.self)
     let unusedBytes = Blanks(layout)
     #expect(unusedBytes.isPadded == isPadded, sourceLocation: sourceLocation)
+
     var random = SplitMix64(seed: 7)
     for value in values {
       let canonical = slowly(bytes(of: value), layout)
@@ -29,24 +30,28 @@ import TestSupport
             return slowly(turned, layout) == canonical
           }
       }
+
       for _ in Scale.first(small: 2, ci: 10, of: 0..<200) {
         var dirty = canonical
         let isAll = random.next() % 8 == 0
         for byte in free where isAll || random.next() % 2 == 0 {
           dirty[byte] = UInt8(truncatingIfNeeded: random.next())
         }
+
         var cleared = dirty
         cleared.withUnsafeMutableBytes { unusedBytes.clearAll($0.baseAddress!) }
         guard cleared == canonical else {
           Issue.record("\(T.self): \(dirty) becomes \(cleared), not \(canonical)", sourceLocation: sourceLocation)
           return
         }
+
         // In a state, packing skips the padding, and the other unused bytes are cleared in place.
         let words = Packing(layout)
         #expect(words.pack(words.canonical(padded(dirty))) == words.pack(words.canonical(padded(canonical))))
         #expect(words.unpack(words.pack(words.canonical(padded(dirty)))) == padded(canonical))
       }
     }
+
     expectOrder(values, layout, unusedBytes, sourceLocation)
   }
 

@@ -18,12 +18,14 @@ func expectAgreement(
   #expect(result.depth == reference.depth, "seed \(seed)")
   #expect(result.statesOutsideConstraint == reference.outside, "seed \(seed)")
   #expect(result.actions.map(\.coverage) == reference.coverage, "seed \(seed)")
+
   let isEmpty = reference.distinct == 0 && !reference.isViolated
   #expect((result.stopReason == .constraint) == isEmpty, "seed \(seed)")
   #expect(result.isComplete == (!reference.isViolated && !isEmpty), "seed \(seed)")
   if result.isComplete { #expect(result.unexploredStates == 0, "seed \(seed)") }
   #expect(
     result.holds == (!reference.isViolated && !isEmpty && reference.isReached.allSatisfy { $0 }), "seed \(seed)")
+
   for property in result.properties {
     let number = Int(property.name.split(separator: " ").last!)
     let expected: Int?
@@ -38,6 +40,7 @@ func expectAgreement(
     }
     #expect(property.trace?.steps.count == expected, "seed \(seed): \(property.name)")
     #expect((property.verdict == .violated) == (expected != nil), "seed \(seed): \(property.name)")
+
     guard let trace = property.trace else { continue }
     expectExecution(trace, table, radices: radices, seed: seed, value: value)
     let last = trace.steps.last!.state

@@ -60,6 +60,7 @@ import Testing
     let check = SymmetryCheck(Symmetry(system), system)
     defer { check.deallocate() }
     if let asymmetry = check.asymmetryOfInitialStates() { return asymmetry }
+
     var level = system.initialStates
     let words = system.layout.words
     for _ in 0..<5 {
@@ -68,6 +69,7 @@ import Testing
         for seed in seeds {
           if let asymmetry = check.asymmetry(of: state, thorough: thorough, seed: seed) { return asymmetry }
         }
+
         for action in system.actions {
           var successors = [UInt64](repeating: 0, count: 8 * words)
           var ordinals = [UInt32](repeating: 0, count: 8)
@@ -84,6 +86,7 @@ import Testing
       }
       level = next
     }
+
     return nil
   }
 

@@ -22,10 +22,12 @@ import TestSupport
   ) throws {
     let forms = try CanonicalForms<State>(kinds: kinds)
     defer { forms.deallocate() }
+
     // If `b` is 1, the second kind still has three identities, but they are not permuted.
     let permutations = Permutation.all(a, b).map { b == 1 ? Permutation(a: $0.a, b: [0, 1, 2]) : $0 }
     var generator = SplitMix64(seed: 1)
     let count = Scale.first(30, of: 0..<count).count
+
     for number in 0..<count {
       let state = State.random(using: &generator)
       let canonical = forms.canonical(state)
@@ -40,6 +42,7 @@ import TestSupport
           return
         }
       }
+
       if !isInOrbit {
         Issue.record(
           "state \(number), \(state): \(forms.layout.value(at: canonical)) is in another orbit",

@@ -77,6 +77,7 @@ import TestSupport
       let reference = sample.table.explore(goesOn: true)
       let first = sample.table.explore()
       let violable = shortest(reference)
+
       for strategy in [Strategy.depthFirst, .iterativeDeepening] {
         let label = "seed \(seed), \(strategy)"
         let result = check(sample.system, strategy)
@@ -86,6 +87,7 @@ import TestSupport
         #expect(result.fault?.fault == nil && result.stopReason == (isEmpty ? .constraint : nil), "\(label)")
         #expect(result.isComplete == (!reference.isViolated && !isEmpty), "\(label)")
         #expect(result.holds == (result.isComplete && reference.isReached.allSatisfy { $0 }), "\(label)")
+
         if result.isComplete {
           #expect(result.distinctStates == reference.distinct, "\(label)")
           #expect(result.unexploredStates == 0, "\(label)")
@@ -100,6 +102,7 @@ import TestSupport
             #expect(result.depth == reference.depth, "\(label)")
           }
         }
+
         for (property, length) in zip(result.properties, violable) {
           if property.kind == .sometimes {
             let isReached = reference.isReached[Int(property.name.split(separator: " ").last!)!]
@@ -119,6 +122,7 @@ import TestSupport
         }
       }
     }
+
     #expect(
       verdicts[.holds, default: 0] > Scale.share(of: 300) && verdicts[.violated, default: 0] > Scale.share(of: 300),
       "\(verdicts)")
@@ -135,6 +139,7 @@ import TestSupport
           let label = "seed \(seed), \(strategy), at most \(bound)"
           let result = check(sample.system, strategy, Bounds(maxDepth: bound))
           verdicts[result.verdict, default: 0] += 1
+
           let isViolated = result.properties.contains { $0.verdict == .violated && $0.kind != .sometimes }
           #expect(isViolated == reference.isViolated, "\(label)")
           for (property, length) in zip(result.properties, shortest(reference)) where property.trace != nil {
@@ -145,6 +150,7 @@ import TestSupport
             }
           }
           if isViolated { continue }
+
           #expect(result.distinctStates == reference.distinct, "\(label)")
           #expect(result.unexploredStates == reference.cutOff, "\(label)")
           let stop: StopReason? = reference.cutOff > 0 ? .maxDepth : reference.distinct == 0 ? .constraint : nil
@@ -154,6 +160,7 @@ import TestSupport
             #expect(result.verdict == .inconclusive, "\(label)")
             #expect(result.depth == bound, "\(label)")
           }
+
           for property in result.properties where property.kind == .sometimes {
             let isReached = reference.isReached[Int(property.name.split(separator: " ").last!)!]
             #expect((property.verdict == .holds) == isReached, "\(label)")
@@ -161,6 +168,7 @@ import TestSupport
         }
       }
     }
+
     #expect(
       verdicts[.holds, default: 0] > Scale.share(of: 300) && verdicts[.inconclusive, default: 0] > Scale.share(of: 300),
       "\(verdicts)")

@@ -45,6 +45,7 @@ import Testing
       let sizes = [isCounted[0] ? limits[0] + 1 : 1, isCounted[1] ? limits[1] + 1 : 1, total < .max ? total + 1 : 1]
       let count = table.stateCount
       let copies = sizes.reduce(1, *)
+
       func taking(_ kind: Int, _ copy: Int) -> Int? {
         var counts = [copy % sizes[0], copy / sizes[0] % sizes[1], copy / sizes[0] / sizes[1]]
         if limits[kind] == 0 || total < .max && counts[2] == total || isCounted[kind] && counts[kind] == limits[kind] {
@@ -54,9 +55,11 @@ import Testing
         if total < .max { counts[2] += 1 }
         return counts[0] + sizes[0] * (counts[1] + sizes[1] * counts[2])
       }
+
       func copied(_ states: Set<Int>) -> Set<Int> {
         Set((0..<copies).flatMap { copy in states.map { $0 + copy * count } })
       }
+
       var result = table
       result.stateCount = count * copies
       result.actions = zip(table.actions, marks).map { rows, mark in
@@ -70,6 +73,7 @@ import Testing
           }
         }
       }
+
       result.broken = table.broken.map(copied)
       result.goals = table.goals.map(copied)
       result.isOutside = (0..<copies).flatMap { _ in table.isOutside }
@@ -85,6 +89,7 @@ import Testing
         }
         return steps
       }
+
       return result
     }
   }
@@ -100,6 +105,7 @@ import Testing
         limits: Dictionary(uniqueKeysWithValues: zip(Self.kinds, limits)), others: 0, total: total)
       let system = random.system.withFaults(budget)
       guard system.faultLimits != nil else { continue }
+
       let reference = random.limited(limits, total: total).explore()
       for search in searches.prefix(4) {
         let result = Checker(system, options: search.options).check()
@@ -110,6 +116,7 @@ import Testing
         let lengths = result.properties.filter { $0.kind != .sometimes }.map { $0.trace?.steps.count }
         #expect(lengths == reference.invariants + reference.steps + [reference.deadlock], label)
         verdicts[result.verdict, default: 0] += 1
+
         for property in result.properties {
           guard let trace = property.trace else { continue }
           let taken = trace.steps.compactMap(\.fault)
@@ -123,6 +130,7 @@ import Testing
         }
       }
     }
+
     #expect(
       verdicts[.holds, default: 0] > Scale.share(of: 200) && verdicts[.violated, default: 0] > Scale.share(of: 200),
       "\(verdicts)")

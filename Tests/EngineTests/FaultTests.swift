@@ -120,8 +120,10 @@ nonisolated(unsafe) private var sink = 0
         return false
       }
     }
+
     let system = try specification.lowered()
     let result = Checker(system).check()
+
     // There is only one path, so every strategy gives the same result.
     for strategy in [SearchOptions.Strategy.depthFirst, .iterativeDeepening] {
       let other = Checker(system, options: SearchOptions(strategy: strategy)).check()
@@ -130,6 +132,7 @@ nonisolated(unsafe) private var sink = 0
       #expect(other.fault?.fault.message == result.fault?.fault.message, "\(strategy)")
       #expect(other.fault?.trace?.token == result.fault?.trace?.token, "\(strategy)")
     }
+
     return (result, system)
   }
 

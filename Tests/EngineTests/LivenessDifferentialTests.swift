@@ -12,6 +12,7 @@ import TestSupport
     let radices = TableSpecification<State>.radices
     var table = TableSystem.random(
       stateCount: State.count, instanceCounts: radices.map { $0.reduce(1, *) }, using: &generator)
+
     // Keep the system small enough for an exhaustive comparison, and let only the temporal properties be violated.
     for action in table.actions.indices {
       for state in 0..<State.count {
@@ -20,10 +21,12 @@ import TestSupport
     }
     table.initial = table.initial.map { $0 % states }
     if generator.chance(0.3) { letStepsLeadOn(&table, states: states, using: &generator) }
+
     table.broken = []
     table.brokenSteps = []
     table.goals = []
     table.mayStop = table.mayStop.map { _ in true }
+
     table.fairness = radices.map { .random(parameters: $0.count, using: &generator) }
     // Limits the system to about eleven fairness conditions.
     for action in 2..<radices.count {
@@ -31,6 +34,7 @@ import TestSupport
         table.fairness[action] = table.fairness[action].each(0)
       }
     }
+
     table.fairParts = radices.enumerated().map { action, counts in
       if generator.chance(0.6) { return nil }
       // The fairness condition of the last action depends only on its first parameter.
@@ -42,6 +46,7 @@ import TestSupport
           return (0..<ordinals).filter { chosen.contains(isByFirst ? $0 % 2 : $0) }.map { state * 16 + $0 }
         })
     }
+
     // Sometimes form a fairness group from parameters that have the same type but different positions.
     if generator.chance(0.2) {
       let fairness: Fairness = Bool.random(using: &generator) ? .weak : .strong
@@ -49,6 +54,7 @@ import TestSupport
       table.fairness[3] = fairness.each(1).together("bit")
       table.fairness[4] = fairness.each(Int.random(in: 0..<4, using: &generator)).together("bit")
     }
+
     table.temporal = (0..<Int.random(in: 1...3, using: &generator)).map { _ in
       .random(stateCount: State.count, using: &generator)
     }
@@ -202,6 +208,7 @@ import TestSupport
     _ property: CheckResult.Property, _ table: TableSystem, _ temporal: TemporalTable, _ label: Comment
   ) throws {
     let needs = try #require(property.temporal?.needs, label)
+
     /// Whether the property holds when the actions have this fairness.
     func holds(_ fairness: [Fairness]) -> Bool {
       var copy = table
@@ -209,6 +216,7 @@ import TestSupport
       let graph = LivenessGraph(copy, temporal, radices: TableSpecification<Narrow>.radices)
       return LivenessReference(graph, temporal.formula).shortest() == nil
     }
+
     // The code below cannot recognise fairness groups in the report.
     guard table.fairness.allSatisfy({ $0.group == nil }) else { return }
     let least: [Fairness] = table.fairness.enumerated().map { action, fairness in
@@ -219,6 +227,7 @@ import TestSupport
     }
     #expect(needs.count == least.count { $0 != .none }, label)
     #expect(holds(least), label)
+
     for action in least.indices where least[action] != .none {
       var fewer = least
       fewer[action] = .none

@@ -16,10 +16,12 @@ extension LivenessGraph {
     let packing = system.packing
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
+
     var numbers: [[UInt64]: Int] = [:]
     var states: [[UInt64]] = []
     var conditions: [String: Int] = [:]
     var strengths: [Fairness.Strength?] = []
+
     func number(_ state: [UInt64]) -> Int? {
       let packed = packing.pack(state)
       if let known = numbers[packed] { return known }
@@ -28,15 +30,18 @@ extension LivenessGraph {
       states.append(state)
       return states.count - 1
     }
+
     initial = system.initialStates.compactMap { number($0) }
     edges = []
     var actions: [String] = []
+
     while edges.count < states.count {
       let state = states[edges.count]
       var mine: [Edge] = []
       scan.forEachSuccessor(of: state) { choice, successor in
         let words = Array(UnsafeBufferPointer(start: successor, count: packing.stateWords))
         guard packing.pack(words) != packing.pack(state) else { return true }
+
         let action = system.actions[choice.action]
         var condition: Int?
         if let strength = action.fairness.strength, action.isFair?(state, choice.ordinal) ?? true {
@@ -49,11 +54,13 @@ extension LivenessGraph {
             actions.append(action.name)
           }
         }
+
         mine.append(Edge(target: number(words), condition: condition))
         return true
       }
       edges.append(mine)
     }
+
     self.strengths = strengths
     self.actions = actions
     let all = states

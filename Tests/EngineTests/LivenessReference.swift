@@ -76,6 +76,7 @@ struct LivenessReference {
     var level = Array(Set(graph.initial))
     for state in level { stateDepths[state] = 0 }
     var nodes: [Node] = []
+
     func enter(_ state: Int, _ depth: Int) {
       for entry in automaton.entries {
         let node = Node(state: state, automaton: entry.state)
@@ -85,6 +86,7 @@ struct LivenessReference {
         }
       }
     }
+
     var depth = 0
     for state in level { enter(state, 0) }
     while !level.isEmpty || !nodes.isEmpty {
@@ -96,17 +98,20 @@ struct LivenessReference {
           nextLevel.append(target)
         }
       }
+
       for node in nodes {
         for (_, target, _) in edges(node) where depths[target] == nil {
           depths[target] = depth + 1
           nextNodes.append(target)
         }
       }
+
       level = nextLevel
       nodes = nextNodes
       depth += 1
       if automaton.entersAnywhere { for state in level { enter(state, depth) } }
     }
+
     var best: Int?
     for (node, depth) in depths {
       let letter = graph.letter(node.state, node.state)
@@ -123,6 +128,7 @@ struct LivenessReference {
     let full = (UInt64(1) << UInt64(automaton.markCount)) - 1
     let weak = conditions(.weak)
     let strong = conditions(.strong)
+
     var level = [Visit(node: start)]
     var seen = Set(level)
     var length = 0
@@ -133,6 +139,7 @@ struct LivenessReference {
         let enabled = enabled(visit.node.state)
         visit.enabled |= enabled & strong
         visit.disabled |= ~enabled & weak
+
         for (edge, node, marks) in edges(visit.node) {
           var after = visit
           after.node = node
@@ -141,6 +148,7 @@ struct LivenessReference {
           for other in graph.edges[visit.node.state] where other.target == edge.target {
             if let condition = other.condition { after.taken |= bit(condition) }
           }
+
           let isFair = weak & ~(after.disabled | after.taken) == 0 && after.enabled & ~after.taken == 0
           if node == start && isFair && after.marks == full { return length }
           if seen.insert(after).inserted { next.append(after) }
@@ -148,6 +156,7 @@ struct LivenessReference {
       }
       level = next
     }
+
     return nil
   }
 }
@@ -159,10 +168,12 @@ extension LivenessGraph {
   init(_ table: TableSystem, _ property: TemporalTable, radices: [[Int]]) {
     var conditions: [[Int]: Int] = [:]
     var strengths: [Fairness.Strength?] = []
+
     func condition(_ action: Int, _ ordinal: Int, in state: Int) -> Int? {
       guard !table.fairness.isEmpty, let strength = table.fairness[action].strength,
         table.isFair(action, state, ordinal)
       else { return nil }
+
       let fairness = table.fairness[action]
       var digits = [Int]()
       var rest = ordinal
@@ -170,6 +181,7 @@ extension LivenessGraph {
         digits.append(rest % radix)
         rest /= radix
       }
+
       // All grouped actions of the same strength form one group. It has one condition, or one per parameter value.
       var key = fairness.group == nil ? [action, 0, 0] : [-1, strength == .weak ? 0 : 1, 0]
       if case .each(let parameters) = fairness.scope {
@@ -177,11 +189,13 @@ extension LivenessGraph {
         if fairness.group == nil { key[2] = 1 + parameters.reduce(0) { $0 * 10 + $1 + 1 } }
         key += parameters.isEmpty ? digits : parameters.map { digits[$0] }
       }
+
       if let known = conditions[key] { return known }
       conditions[key] = strengths.count
       strengths.append(strength)
       return strengths.count - 1
     }
+
     let stateCount = table.stateCount
     edges = (0..<stateCount).map { state in
       table.actions.indices.flatMap { action in
@@ -192,6 +206,7 @@ extension LivenessGraph {
         }
       }
     }
+
     initial = table.initial.filter { !table.isOutside[$0] }
     self.strengths = strengths
     letter = { property.letter($0, $1, stateCount: stateCount) }

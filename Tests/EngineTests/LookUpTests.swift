@@ -40,6 +40,7 @@ import Testing
     var generator = SplitMix64(seed: 2)
     var recent = [UInt64](repeating: 0, count: Int(CE_RECENT_KEYS))
     var places = [UInt16](repeating: 0, count: Int(CE_RECENT_KEYS))
+
     for _ in Scale.first(150, of: 0..<3_000) {
       let count = Int.random(in: 0...512, using: &generator)
       let range = UInt64.random(in: 0...600, using: &generator)
@@ -48,12 +49,14 @@ import Testing
           ? .max : UInt64.random(in: 0...range, using: &generator) * 0x2545_F491
       }
       if let key = keys.first, key <= Self.mask { recent[ce_recent_slot(key)] = UInt64(count % 255 + 1) << 56 | key }
+
       var labels = [UInt8](repeating: 9, count: count)
       var unknown = [Int](repeating: 0, count: count + 1)
       var repeats = [ce_repeat](repeating: ce_repeat(), count: count + 1)
       var unknownCount = 0
       var repeatCount = 0
       ce_sort_keys(keys, count, recent, &places, &labels, &unknown, &unknownCount, &repeats, &repeatCount)
+
       let isUnknown = Set(unknown.prefix(unknownCount))
       var firsts: [Int: Int] = [:]
       for pair in repeats.prefix(repeatCount) { firsts[Int(pair.place)] = Int(pair.first) }
@@ -65,6 +68,7 @@ import Testing
         #expect([label != 0, isUnknown.contains(place), first != nil].count { $0 } == 1)
         if let first { #expect(first < place && keys[first] == key && key != .max && isUnknown.contains(first)) }
       }
+
       // With so few distinct keys, every duplicate is recognised, so no key is looked up twice.
       if range < 3 { #expect(Set(keys.filter { $0 != .max }).count >= isUnknown.count { keys[$0] != .max }) }
     }

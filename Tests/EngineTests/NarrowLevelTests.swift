@@ -121,6 +121,7 @@ extension TableSystem {
     let items = UnsafeMutablePointer<UInt64>.allocate(capacity: 1 << 20)
     defer { items.deallocate() }
     var place = items
+
     func level(_ depth: Int) -> Frontier {
       let runs = generator.chance(0.95) ? 1 : Int.random(in: 0...2, using: &generator)
       var level = Frontier()
@@ -135,12 +136,14 @@ extension TableSystem {
       }
       return level
     }
+
     var levels = (0..<5000).map(level)
     var kept = KeptLevels(levels, entryWords: 3)
     for depth in stride(from: 0, to: levels.count, by: 7) {
       levels[depth] = level(depth)
       kept[depth] = levels[depth]
     }
+
     func numbers(_ level: Frontier) -> [[Int]] {
       level.runs.map { [$0.entries - items, $0.count, $0.depth] } + level.spilled.map { [$0.first, $0.count] }
     }

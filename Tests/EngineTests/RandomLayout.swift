@@ -188,6 +188,7 @@ extension TransitionSystem {
         instanceCount: { successors[encoding.number(at: $0)].count },
         arguments: { [.integer($1)] })
     }
+
     let properties =
       table.broken.enumerated().map { index, states in
         PropertyTable(
@@ -206,6 +207,7 @@ extension TransitionSystem {
           name: "sometimes \(index)", location: location,
           predicate: .sometimes { states.contains(encoding.number(at: $0)) })
       }
+
     self.init(
       constants: [], layout: encoding.layout,
       initialStates: table.initial.enumerated().map { encoding.littered($1, seed: $0) }, actions: actions,

@@ -40,10 +40,12 @@ struct RandomProcesses {
     variables = count
     let locality = [0.5, 0.8, 0.95].randomElement(using: &generator)!
     let failures = [0, 0.1, 0.5].randomElement(using: &generator)!
+
     func value(_ generator: inout SplitMix64) -> UInt8 { UInt8.random(in: 0..<4, using: &generator) }
     func variable(of process: Int, _ generator: inout SplitMix64) -> Int {
       shared == 0 || generator.chance(locality) ? process : Int.random(in: 0..<count, using: &generator)
     }
+
     actions = (0..<Int.random(in: 2...6, using: &generator)).map { _ in
       (0..<processes).map { process in
         var rule = Rule(conditions: [], effects: [])
@@ -66,6 +68,7 @@ struct RandomProcesses {
         return rule
       }
     }
+
     initial = (0..<Int.random(in: 1...2, using: &generator)).map { _ in (0..<count).map { _ in value(&generator) } }
     let stops = [0, 0.5, 0.9, 1, 1].randomElement(using: &generator)!
     mayStop = (0..<1 << (2 * count)).map { _ in generator.chance(stops) }
@@ -181,6 +184,7 @@ extension RandomProcesses {
       }
       instances += actions[action].indices.map { (action, $0) }
     }
+
     var relation = StepRelation(actions: tables, count: members.count)
     let none = Steps(of: members.count)
     relation.groups = none
@@ -189,8 +193,10 @@ extension RandomProcesses {
       if members.count > 1 { relation.groups.insert(step) }
       for member in members { stepOf[member] = step }
     }
+
     relation.conflicts = members.map { _ in none }
     relation.enablers = relation.conflicts
+
     // The successor's number, indexed by instance and state.
     let next = instances.map { instance in
       (0..<1 << (2 * variables)).map { number in
@@ -201,6 +207,7 @@ extension RandomProcesses {
         }
       }
     }
+
     for first in instances.indices {
       for second in instances.indices where first != second {
         let (isEnabling, isConflict) = Self.compare(next[first], next[second])
@@ -213,6 +220,7 @@ extension RandomProcesses {
         }
       }
     }
+
     for (step, members) in members.enumerated() where members.count == 1 {
       let instance = instances[members[0]]
       for condition in actions[instance.action][instance.ordinal].conditions {
@@ -230,6 +238,7 @@ extension RandomProcesses {
             values: condition.values, enablers: enablers))
       }
     }
+
     for (property, watched) in zip(properties, watched) { add(property, watched, to: &relation, next, stepOf) }
     return relation
   }
@@ -261,6 +270,7 @@ extension RandomProcesses {
     var first = Steps(of: relation.count)
     var second = Steps(of: relation.count)
     let states = (0..<1 << (2 * variables)).map { state($0) }
+
     for (instance, next) in next.enumerated() {
       for (state, next) in next.enumerated() where next >= 0 {
         let step = stepOf[instance]
@@ -284,6 +294,7 @@ extension RandomProcesses {
         }
       }
     }
+
     for step in 0..<relation.count {
       if first.contains(step) { relation.conflicts[step].formUnion(second) }
       if case .step = property.predicate, second.contains(step) { relation.conflicts[step].formUnion(first) }

@@ -143,6 +143,7 @@ import TestSupport
         name: name, offset: offset,
         layout: Layout(typeName: name, size: 2, stride: 2, kind: .ordinal((0..<count).map { .integer($0) })))
     }
+
     let location = SourceLocation(file: "Tests", line: 0)
     let action = ActionTable(
       name: "Step", location: location,
@@ -159,6 +160,7 @@ import TestSupport
         }
         return -1
       }, instanceCount: { _ in 2 }, arguments: { [.integer($1)] })
+
     return TransitionSystem(
       constants: [],
       layout: Layout(

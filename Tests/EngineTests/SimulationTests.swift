@@ -166,11 +166,13 @@ import TestSupport
       Always("not 1") { s in s != 1 }
       Always("not 4") { s in s != 4 }
     }
+
     func found(_ awaited: SimulationOptions.Awaited?) throws -> String {
       let result = try simulate(system, SimulationOptions(walks: 30, threads: 2, awaited: awaited))
       let violated = result.properties.first { $0.verdict == .violated }?.name ?? ""
       return "\(violated), \(result.walks)"
     }
+
     #expect(try found(nil) == "not 1, 1")
     #expect(try found(.violation(property: "not 1")) == "not 1, 1")
     #expect(try found(.violation(property: "not 4")) == "not 1, 30")

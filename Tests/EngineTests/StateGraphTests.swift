@@ -65,6 +65,7 @@ import Testing
     var bounded = 0
     var unbounded = 0
     var unreachable = 0
+
     for seed in Scale.first(100, of: 0..<600) {
       let (table, encoding, system) = randomCase(seed: 10_000 + seed)
       var generator = SplitMix64(seed: seed)
@@ -73,6 +74,7 @@ import Testing
       let weights = graph.edges.map { _ in generator.chance(0.4) ? Int.random(in: 1...3, using: &generator) : 0 }
       let goals = graph.holding { isGoal[encoding.number(at: $0)] }
       let cost = graph.cost(until: goals, weights: weights)
+
       let reaches = graph.reaching(goals)
       var least = [Int?](repeating: nil, count: graph.count)
       var greatest = [Int?](repeating: nil, count: graph.count)
@@ -80,6 +82,7 @@ import Testing
         least[node] = 0
         greatest[node] = 0
       }
+
       var isGrowing = false
       for round in 0...graph.count {
         isGrowing = false
@@ -96,12 +99,14 @@ import Testing
         }
         if !isGrowing || round == graph.count { break }
       }
+
       let ends = goals.indices.filter { goals[$0] }
       #expect(cost?.least == ends.compactMap { least[$0] }.min(), "seed \(seed)")
       guard let cost else { unreachable += 1; continue }
       #expect(cost.greatest == (isGrowing ? nil : ends.compactMap { greatest[$0] }.max()), "seed \(seed)")
       if isGrowing { unbounded += 1 } else { bounded += 1 }
     }
+
     #expect(
       bounded > Scale.share(of: 50) && unbounded > Scale.share(of: 50) && unreachable > Scale.share(of: 20),
       "\(bounded), \(unbounded), \(unreachable)")
@@ -116,6 +121,7 @@ import Testing
         table.isOutside = table.isOutside.map { _ in false }
         system = TransitionSystem(table, encoding)
       }
+
       var generator = SplitMix64(seed: seed)
       let goals = (0..<2).map { _ in Set((0..<table.stateCount).filter { _ in generator.chance(0.06) }) }
       system.properties = goals.enumerated().map { number, states in
@@ -123,6 +129,7 @@ import Testing
           name: "\(number)", location: SourceLocation(file: "", line: 0),
           predicate: .sometimes { states.contains(encoding.number(at: $0)) })
       }
+
       let found = try Checker(system).outcomes(of: []) { false }
       let states = table.distances().keys.filter { !table.isOutside[$0] }
       func valence(_ state: Int) -> [String] {
@@ -134,6 +141,7 @@ import Testing
       let valences = Dictionary(grouping: states, by: valence).mapValues(\.count)
       #expect(
         Dictionary(uniqueKeysWithValues: found.valences.map { ($0.goals, $0.states) }) == valences, "seed \(seed)")
+
       guard let postponable = found.postponable else { continue }
       open += 1
       var pairs = 0
@@ -151,8 +159,10 @@ import Testing
           }
         }
       }
+
       #expect(postponable == (pairs, kept), "seed \(seed)")
     }
+
     #expect(open > Scale.share(of: 20), "\(open)")
   }
 }

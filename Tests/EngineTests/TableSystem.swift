@@ -28,19 +28,23 @@ extension TableSystem {
     let instances = instanceCounts.reduce(0, +)
     let degree = Double.random(in: 0.8...4, using: &generator)
     let isLocal = Bool.random(using: &generator)
+
     func successor(of state: Int) -> Int {
       isLocal
         ? (state + Int.random(in: 0...3, using: &generator)) % stateCount
         : Int.random(in: 0..<stateCount, using: &generator)
     }
+
     func states(_ probability: Double) -> Set<Int> {
       Set((0..<stateCount).filter { _ in generator.chance(probability) })
     }
+
     let actions = instanceCounts.map { count in
       (0..<stateCount).map { state in
         (0..<count).map { _ in generator.chance(degree / Double(instances)) ? successor(of: state) : nil }
       }
     }
+
     let rare = 1 / Double(stateCount)
     let mayStop = [0, 0.5, 1, 1].randomElement(using: &generator)!
     let outside = [0, 0, 0.1].randomElement(using: &generator)!

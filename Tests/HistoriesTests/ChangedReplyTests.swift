@@ -26,8 +26,10 @@ import Testing
       )
     }
     func put(_ name: String, _ value: Int) -> Call { call("\(name) \(value)", { $0 + [value] }) { _ in value } }
+
     let delete = call("delete nil", { _ in [] }) { !$0.isEmpty }
     let register = [call("read nil") { text($0.last) }, put("write", a), put("write", new), delete]
+
     switch type {
     case .register: return register
     case .casRegister:
@@ -190,6 +192,7 @@ import Testing
     func found(_ value: String, _ revision: String, _ version: String) -> String {
       #""Range":{"Count":<1|2>,"KVs":[{"Key":"<a|b>","Value":{"Value":"\#(value)"},"ModRevision":\#(revision),"Version":\#(version)}]},"Revision":<5|4|6>"#
     }
+
     let done = #""Txn":{"Failure":<false|true>,"Results":[<{}|>]},"Revision":"#
     let compacted = "required revision <has been compacted|is a future revision>"
     let operations = [
@@ -206,6 +209,7 @@ import Testing
       (range(at: 3), #""Error":"\#(compacted)""#),
       (txn(#""delete-operation","Delete":{"Key":"a"}"#), #""Txn":{"Results":[{"Deleted":<1|0>}]},"Revision":<6|5>"#),
     ]
+
     let lines = operations.enumerated().map {
       #"{"ClientId":0,"Call":\#(2 * $0),"Return":\#(2 * $0 + 1),"Input":{"Type":\#($1.0)},"Output":{\#($1.1)}}"#
     }

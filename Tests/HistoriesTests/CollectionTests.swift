@@ -58,6 +58,7 @@ import Testing
     )
   {
     func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &generator) < percent }
+
     var operations = [Operation]()
     var steps = [String]()
     var state = [Int]()
@@ -67,9 +68,11 @@ import Testing
     var removable = [1, 2, 3].shuffled(using: &generator)
     var applied = Set<Int>()
     let count = Int.random(in: 3...9, using: &generator)
+
     func apply(_ index: Int) {
       if applied.insert(index).inserted { operations[index].result = step(operations[index], &state) }
     }
+
     while operations.count < count || !running.isEmpty {
       if operations.count < count, !free.isEmpty, running.isEmpty || chance(55) {
         var operation = Operation(
@@ -90,12 +93,14 @@ import Testing
         if chance(40) { apply(operations.count - 1) }
         continue
       }
+
       let index = running.remove(at: Int.random(in: running.indices, using: &generator))
       let operation = operations[index]
       if chance(timeouts) {
         free.append(10 + index)
         continue
       }
+
       apply(index)
       if chance(40) {
         let some = (0..<values).map { $0 + 1 }.filter { _ in chance(50) }.shuffled(using: &generator)
@@ -103,6 +108,7 @@ import Testing
           operation.f == "contains"
           ? some.filter { $0 == operation.argument } : operation.isTake ? Array(some.prefix(1)) : some
       }
+
       operations[index].end = steps.count
       let result = operations[index].result
       let value =
@@ -114,6 +120,7 @@ import Testing
       steps.append("\(operation.process) \(operation.f) \(value) )")
       free.append(operation.process)
     }
+
     return (operations, steps.joined(separator: ";"))
   }
 

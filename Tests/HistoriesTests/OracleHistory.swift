@@ -29,13 +29,16 @@ struct OracleHistory {
     var processes = Names()
     var operations: [RecordedHistory.Operation] = []
     var running: [Int32: Int] = [:]
+
     func text(_ value: Any?) -> String? {
       guard let value, !(value is NSNull) else { return nil }
       return "\(value)"
     }
+
     func number(_ value: Any?) -> Int32 {
       text(value).map { $0.isEmpty ? Names.none : names.number(of: $0) } ?? Names.none
     }
+
     func call(_ f: String, _ value: Any?) -> RecordedHistory.Call {
       switch f {
       case "write": .write(number(value))
@@ -54,6 +57,7 @@ struct OracleHistory {
       default: .read
       }
     }
+
     for (place, line) in lines.enumerated() {
       let process = processes.number(of: text(line["process"])!)
       let type = line["type"] as! String
@@ -69,6 +73,7 @@ struct OracleHistory {
             span: span, key: keys.number(of: text(line["key"]) ?? ""), call: call(f, value), result: Names.unknown))
         continue
       }
+
       let index = running[process]!
       if type == "info" { continue }
       operations[index].span.outcome = type == "ok" ? .ok : .failed
@@ -83,6 +88,7 @@ struct OracleHistory {
       default: operations[index].result = Names.none
       }
     }
+
     let types: [String: RecordedHistory.ObjectType] = [
       "cas-register": .casRegister, "set": .set, "queue": .queue, "stack": .stack, "mutex": .mutex,
       "counter": .counter, "text": .kv,

@@ -70,6 +70,7 @@ struct Simulation {
     let value = operation.value as? Int ?? 0
     var after = items
     var result: Any = operation.value
+
     switch operation.f {
     case "write": after = [value]
     case "cas":
@@ -94,6 +95,7 @@ struct Simulation {
       after = items.isEmpty ? [1] : []
     default: result = items.last ?? (kind == "counter" ? 0 : NSNull())
     }
+
     contents[operation.key] = after
     return result
   }

@@ -112,20 +112,24 @@ import Testing
     let start = ContinuousClock.now
     var seed = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_SEED"].flatMap(Int.init) ?? 1
     let count = Scale.size(small: 3_000, ci: 100_000)
+
     var accepted = 0
     var all = 0
     let record = LogRecord()
     while all < count || ContinuousClock.now - start < .seconds(seconds) {
       defer { seed += 1 }
       all += 1
+
       var generator = SplitMix64(seed: seed)
       var bytes = Array(randomJSON(&generator, depth: 0).utf8)
       let isWhole = generator.chance(0.3)
       if !isWhole { mutate(&bytes, &generator) }
+
       let refusal = refusal(of: bytes, record)
       let isAccepted = refusal == nil
       let text = String(validating: bytes, as: UTF8.self)
       let value = text.flatMap { try? foundation($0) }
+
       if isAccepted {
         accepted += 1
         // Numbers that are too large for a Double are refused where they are read as numbers.
@@ -141,6 +145,7 @@ import Testing
         Issue.record("seed \(seed): refused: \(refusal ?? "")")
       }
     }
+
     #expect(accepted > all / 10)
   }
 

@@ -15,6 +15,7 @@ import Testing
     let mask = Symmetry(system.layout, kinds: []).mask
     var seen: Set<[UInt64]> = []
     var queue: [[UInt64]] = []
+
     func visit(_ state: [UInt64]) {
       var state = state
       form(&state)
@@ -22,6 +23,7 @@ import Testing
       if seen.insert(zip(state, mask).map { $0 & $1 }).inserted { queue.append(state) }
     }
     for state in system.initialStates { visit(state) }
+
     let room = 64
     let successors = UnsafeMutablePointer<UInt64>.allocate(capacity: room * words)
     successors.initialize(repeating: 0, count: room * words)
@@ -30,6 +32,7 @@ import Testing
       successors.deallocate()
       ordinals.deallocate()
     }
+
     while let state = queue.popLast() {
       for action in system.actions {
         var next = 0
@@ -42,6 +45,7 @@ import Testing
         } while next >= 0
       }
     }
+
     return seen
   }
 
@@ -65,6 +69,7 @@ import Testing
   /// of orbits is the mean number of states that a permutation fixes.
   private func compare(_ system: TransitionSystem, sourceLocation: Testing.SourceLocation = #_sourceLocation) {
     let all = explore(system) { _ in }
+
     let canonicalizer = Canonicalizer(Symmetry(system))
     defer { canonicalizer.deallocate() }
     var forms: Set<[UInt64]> = []
@@ -75,9 +80,11 @@ import Testing
       forms.insert(zip(state, mask).map { $0 & $1 })
     }
     #expect(forms.isSubset(of: all), sourceLocation: sourceLocation)
+
     let reduced = orbits(system)
     #expect(forms.count == reduced.count, sourceLocation: sourceLocation)
     #expect(forms.subtracting(reduced).isEmpty, sourceLocation: sourceLocation)
+
     var orbitSizes: [[UInt64]: Int] = [:]
     for state in all {
       var state = state
@@ -87,6 +94,7 @@ import Testing
     // The size of an orbit divides the number of permutations.
     let permutations = Int(Symmetry(system).permutationCount)
     #expect(orbitSizes.values.allSatisfy { permutations % $0 == 0 }, sourceLocation: sourceLocation)
+
     // Finds the least image under all permutations by brute force.
     let symmetry = Symmetry(system)
     let permuter = Permuter(symmetry)
@@ -95,6 +103,7 @@ import Testing
     let arrangements = symmetry.kinds.reduce([[]]) { lists, kind in
       lists.flatMap { list in Self.arrangements(Array(0..<kind.count)).map { list + $0 } }
     }
+
     for state in all {
       let images = arrangements.map { images in
         for (k, image) in images.enumerated() { permuter.images[k] = UInt8(image) }
@@ -110,6 +119,7 @@ import Testing
       }
       least.insert(images.min { $0.lexicographicallyPrecedes($1) }!)
     }
+
     #expect(least.count == forms.count, sourceLocation: sourceLocation)
   }
 

@@ -11,18 +11,22 @@ import Testing
     for seed in Scale.first(40, of: 0..<800) {
       var random = SplitMix64(seed: seed)
       let costs = (0...100).map { _ in random.chance(0.3) ? 2 : 1 }
+
       func words(_ bits: [Bool]) -> [UInt64] {
         var words: [UInt64] = [0, 0]
         for (position, bit) in zip(positions, bits) where bit { words[position / 64] |= 1 << UInt64(position % 64) }
         return words
       }
+
       let target = positions.map { _ in random.chance(0.5) }
       let others = (0..<1 + seed % 9).map { _ in target.map { $0 != random.chance(0.3) } }
       var rows = Rows(width: 2)
       for other in others { rows.insert(words(other)) }
+
       func hitsAll(_ indices: [Int]) -> Bool { others.allSatisfy { row in indices.contains { row[$0] != target[$0] } } }
       let cheapest = (0..<1024).map { subset in positions.indices.filter { subset >> $0 & 1 == 1 } }.filter(hitsAll)
         .map { $0.reduce(0) { $0 + costs[positions[$1]] } }.min()
+
       let problem = HittingSet(target: words(target), rows: rows, costs: costs)
       for budget in 1...4 {
         guard let found = problem.solve(cost: budget, isStopped: { false }) else {
@@ -35,6 +39,7 @@ import Testing
         #expect(found.reduce(0) { $0 + costs[$1] } <= budget, "seed \(seed)")
       }
     }
+
     #expect(counts.solved > 20 && counts.unsolved > 20)
   }
 }

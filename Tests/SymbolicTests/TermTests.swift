@@ -149,12 +149,14 @@ import Testing
     let assignments = (0..<samples).map { variables(of: terms, pairs, $0) }
     let truths = pairs[1]!
     let numbers = pairs[64]! + pairs[8]!
+
     for _ in 0..<30 {
       let tests = (0..<4).map { _ in truths.randomElement(using: &random)! }
       // A function that branches at the first test, and again at the second, has three paths.
       let decisions = [[(0, true)], [(0, false), (1, true)], [(0, false), (1, false)]]
       let known = PathCondition().adding(tests[2].term, terms)?.adding(tests[3].term, terms)
       guard let known else { continue }
+
       var paths: [(number: Int, condition: PathCondition)] = []
       for (number, branches) in decisions.enumerated() {
         var path: PathCondition? = known
@@ -164,10 +166,12 @@ import Testing
         }
         if let path { paths.append((number, path)) }
       }
+
       func taken(_ sample: Int) -> Int? {
         guard tests[2].values[sample] == 1, tests[3].values[sample] == 1 else { return nil }
         return tests[0].values[sample] == 1 ? 0 : tests[1].values[sample] == 1 ? 1 : 2
       }
+
       for (number, condition) in paths {
         let samplesOnPath = (0..<samples).filter { taken($0) == number }
         for pair in numbers {
@@ -177,6 +181,7 @@ import Testing
           }
         }
       }
+
       guard var whole = paths.first?.condition else { continue }
       var result = terms.constant(UInt64(paths[0].number), 8)
       for (number, condition) in paths.dropFirst() {
@@ -184,6 +189,7 @@ import Testing
         whole = both
         result = terms.choose(isFirst, result, terms.constant(UInt64(number), 8))
       }
+
       let end = whole.term(terms)
       var evaluation = Evaluation(of: [result, end], terms)
       for sample in 0..<samples {

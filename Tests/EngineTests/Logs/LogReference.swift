@@ -63,6 +63,7 @@ struct LogReference {
     ) -> [Line] {
       var state = table.initial.randomElement(using: &generator)!
       var lines: [Line] = []
+
       func walk(_ actions: [Int]) -> (action: Int, ordinal: Int)? {
         let enabled = actions.flatMap { action in
           table.actions[action][state].indices.filter { table.actions[action][state][$0] != nil }.map { (action, $0) }
@@ -71,9 +72,11 @@ struct LogReference {
         state = table.actions[action][state][ordinal]!
         return (action, ordinal)
       }
+
       let harm = [0, 0, 0.1].randomElement(using: &generator)!
       while lines.count < count {
         for _ in 0..<hidden.limit where generator.chance(0.5) { _ = walk(hidden.actions) }
+
         let before = state
         var steps: [Step] = []
         let length = [0, 1, 1, 1, 1, 1, 2].randomElement(using: &generator)!
@@ -82,6 +85,7 @@ struct LogReference {
           steps.append(step(action, ordinal, &generator))
         }
         if generator.chance(harm) { state = Int.random(in: 0..<table.stateCount, using: &generator) }
+
         var line = Line(alternatives: [steps], fields: [])
         if length == 1 && generator.chance(0.15) { line.alternatives = [] }
         for _ in 0..<2 where !line.alternatives.isEmpty && generator.chance(0.2) {
@@ -90,12 +94,14 @@ struct LogReference {
               step(Int.random(in: 0..<table.actions.count, using: &generator), 0, &generator)
             })
         }
+
         for (isBefore, number) in [(true, before), (false, state)] where generator.chance(0.5) {
           let modulus = Int.random(in: 1...4, using: &generator)
           line.fields.append(Field(isBefore: isBefore, modulus: modulus, rest: number % modulus))
         }
         lines.append(line)
       }
+
       return lines
     }
 
@@ -153,6 +159,7 @@ struct LogReference {
       result.line = 0
       return result
     }
+
     for (index, line) in lines.enumerated() {
       let closed = closure(states)
       result.closures.append(Set(closed.keys))
@@ -164,6 +171,7 @@ struct LogReference {
         }
       }
       if closed.values.contains(false) { result.meetsBroken = true }
+
       states = next
       result.sets.append(Set(states.keys))
       if states.isEmpty {
@@ -177,6 +185,7 @@ struct LogReference {
         return result
       }
     }
+
     return result
   }
 

@@ -64,6 +64,7 @@ import Testing
       outcome = tracker.advance(lines[number].observation)
       number += 1
     }
+
     switch outcome {
     case .fits: #expect(reference.ending == .accepted, "\(label)")
     case .rejected:
@@ -78,6 +79,7 @@ import Testing
     case .broken: #expect(reference.ending == .broken && reference.line == number, "\(label): broken at \(number)")
     default: Issue.record("\(label): \(outcome)")
     }
+
     return reference.ending
   }
 
@@ -88,6 +90,7 @@ import Testing
     var options = LogTracker.Options()
     options.hidden = HiddenSteps(actions: hidden.actions, limit: hidden.limit)
     let tracker = LogTracker(system, options: options)
+
     // Validate the first part of the log breadth-first, and the rest depth-first.
     var first = 0
     var outcome = try tracker.begin()
@@ -97,6 +100,7 @@ import Testing
       first += 1
     }
     guard case .fits = outcome else { return }
+
     let rest = lines[first...].map(\.observation)
     let search = DepthFirstVerification(
       tracker, rest, order: TotalOrder(count: rest.count), isReversed: generator.chance(0.5))
@@ -123,9 +127,11 @@ import Testing
       table.broken = []
       table.brokenSteps = []
       let system = try TableSpecification<Narrow>(table: table).lowered()
+
       let count = Int.random(in: 1...6, using: &generator)
       var lines = Reference.Line.random(of: table, count: count, Reference.Hidden(actions: [], limit: 0), &generator)
       if generator.chance(0.7) { lines.shuffle(using: &generator) }
+
       let processes = Int.random(in: 1...3, using: &generator)
       let owners = lines.map { _ in Int.random(in: 0..<processes, using: &generator) }
       // An event depends only on events earlier in the list, so a valid order exists.
@@ -141,6 +147,7 @@ import Testing
         events: lines.indices.map {
           .init(process: owners[$0], after: after[$0], rank: Double(Int.random(in: 0..<3, using: &generator)))
         })
+
       let expected = Reference(table, .init(actions: [], limit: 0)).mostFollowed(lines, owners, after)
       let tracker = LogTracker(system)
       _ = try tracker.begin()
@@ -155,6 +162,7 @@ import Testing
       case let other: Issue.record("seed \(seed): \(other)")
       }
     }
+
     #expect(min(accepted, rejected) > Scale.share(of: 200), "\(accepted), \(rejected)")
   }
 

@@ -32,6 +32,7 @@ struct RandomLog {
     let hasMessages = !isTotal && generator.chance(0.4)
     let namesNodes = [1, 1, 0.7, 0].randomElement(using: &generator)!
     let showsValues = Double.random(in: 0...1, using: &generator)
+
     var state = NodeRules.State()
     var clocks = [[Int]](repeating: [0, 0, 0], count: 3)
     var sent: [Int] = []
@@ -44,6 +45,7 @@ struct RandomLog {
         if line.node != nil, generator.chance(showsValues) { line.local = state.local[node] }
         if generator.chance(showsValues / 2) { line.shared = state.shared }
       }
+
       // Each timestamp is off by up to half the clock skew, so timestamps can go backwards.
       line.time = skew.map { Double(step) + Double(Int.random(in: 0...Int($0), using: &generator)) }
       if hasClocks {
@@ -53,6 +55,7 @@ struct RandomLog {
         clocks[line.process][line.process] += 1
         line.clock = clocks[line.process]
       }
+
       if hasMessages, generator.chance(0.5) {
         line.receives = [generator.chance(0.1) ? 1000 + step : sent.randomElement(using: &generator) ?? 1000 + step]
       }
@@ -62,6 +65,7 @@ struct RandomLog {
       }
       lines.append(line)
     }
+
     if generator.chance(0.55), let index = lines.indices.randomElement(using: &generator), lines[index].action != nil {
       switch Int.random(in: 0..<3, using: &generator) {
       case 0: lines[index].action = Int.random(in: 0..<NodeRules.actionCount, using: &generator)

@@ -99,11 +99,13 @@ import Testing
   ) {
     let label = Comment(
       rawValue: "\(label): \(report.verdict), \(oracle.mostWhole) and \(oracle.most) of \(oracle.count)")
+
     counts["\(log.isTotal ? "total" : "partial") \(report.verdict.rawValue)", default: 0] += 1
     if report.ordering.isReduced { counts["reduced", default: 0] += 1 }
     if log.isTotal, request.strategy == .automatic, report.strategy == "depth" {
       counts["changed to depth", default: 0] += 1
     }
+
     #expect(!report.ordering.isReduced || isTight && !request.triesAllOrders, label)
     let isAccepted = oracle.mostWhole == oracle.count
     switch report.verdict {
@@ -113,6 +115,7 @@ import Testing
     case .specificationError: #expect(oracle.hasOverflow, label)
     case .rejected: #expect(oracle.most < oracle.count || isTight && !log.isTotal, label)
     }
+
     if isAccepted, report.ordering.isReduced { return counts["missed by trials", default: 0] += 1 }
     #expect(!isAccepted, label)
     let place = report.rejection?.place ?? report.broken?.place ?? report.fault?.place

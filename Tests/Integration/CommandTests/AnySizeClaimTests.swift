@@ -90,6 +90,7 @@ import Testing
       struct State: Variables { var isOn = false }
       var actions: Actions<State> { Action("Flip") { s in s.isOn.toggle() } }
       """
+
     try workspace.write(
       "swapped.swift",
       """
@@ -98,6 +99,7 @@ import Testing
         var properties: Properties<State> { Sometimes("on") { s in s.isOn } }
       }
       """)
+
     try workspace.write(
       "types.swift",
       """
@@ -114,11 +116,13 @@ import Testing
         static var models: Models { Model("spaced", Spaced<2>()); Model("elsewhere", Space<2>.Spaced<2>()) }
       } }
       """)
+
     #expect(try await workspace.run("types.swift", "--model", "swapped").output.contains("for limit=3 nodes=2"))
     // Release c4f61c70 printed this token, using the other size names.
     #expect(
       try await workspace.run("types.swift", "--model", "swapped", "-D", "nodes=2", "--replay", "kybezv800000").output
         .contains("swapped"))
+
     for (model, code) in [("swapped", 64), ("namesake", 64), ("spaced", 0), ("elsewhere", 64)] {
       #expect(try await Int(workspace.run("types.swift", "--model", model, "-D", "nodes=3").code) == code, "\(model)")
     }

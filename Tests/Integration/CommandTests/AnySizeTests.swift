@@ -190,9 +190,11 @@ import Testing
         static var models: Models { Model("two", Token<2, 2>(step: 1)) }
       }
       """#)
+
     let outcome = try await workspace.run("prove", "token.swift", "--any-size", "--no-inference")
     #expect(outcome.code == 0 && outcome.errors.isEmpty && !outcome.output.contains("overflow or fail"), "\(outcome)")
     #expect(outcome.output.contains("step keeps this model's value"))
+
     let broken = try await workspace.run("prove", "token.swift", "--any-size", "-D", "step=2")
     #expect(broken.code == 12 && broken.output.contains("it is violated at nodes=4, last=2"), "\(broken)")
   }

@@ -43,10 +43,12 @@ import Testing
   @Test(.needs(.deep), arguments: searches)
   func interruptedAgainAndAgain(search: String) async throws {
     let whole = try #require(Numbers(try await run("../long.swift --json \(search)")))
+
     // The first two runs always time out. The result must not depend on how many more runs are needed.
     try await stop("../long.swift \(search)")
     var outcome = try await workspace.searchUntilTimeout("resume saved --json --threads 3")
     #expect(outcome.code == 20)
+
     var interruptions = 0
     while outcome.code == 20 {
       try #require(interruptions < 30)
@@ -59,6 +61,7 @@ import Testing
     }
     #expect([0, 12].contains(outcome.code))
     #expect(outcome.errors.isEmpty)
+
     // The level with the violation may be incomplete, but the counterexample is still a shortest one.
     let numbers = try #require(Numbers(outcome))
     if numbers.verdict == "holds" {
@@ -70,6 +73,7 @@ import Testing
           == whole.ignoringDepths(ignoresDepths).ignoringTraces(ignoresTraces))
     }
     #expect(numbers.verdict == whole.verdict)
+
     #expect(workspace.names(in: "saved") == [])
     #expect(workspace.names(in: "disk") == [])
   }
@@ -188,6 +192,7 @@ import Testing
     // The search waits in its last state, so it never ends before it is killed. A small search also pauses, so that
     // checkpoints become due.
     let environment = Fixture.long.environment + Hooks.waiting + (Scale.isNightly ? [:] : Hooks.pausing)
+
     for round in Scale.first(2, of: 0..<5) {
       let steps = Int.random(in: 1...Long.states, using: &generator)
       try await workspace.killSearch(command, afterSteps: steps, environment: environment)
@@ -201,6 +206,7 @@ import Testing
         #expect(command != "resume saved", "round \(round): the checkpoint is gone")
       }
     }
+
     let outcome = try await run(command + " --json")
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
@@ -210,6 +216,7 @@ import Testing
     #expect(numbers.depth == Long.depth)
     #expect(numbers.coverage[0] == Long.coverage[0])
     #expect(numbers.ignoringDepths(isSpilling).coverage[1] == Long.coverage[1])
+
     #expect(workspace.names(in: "saved") == [])
     if isSpilling { #expect(workspace.names(in: "disk") == []) }
   }
@@ -234,6 +241,7 @@ import Testing
     try await stop("../long.swift \(Long.narrow)")
     let file = workspace.folder.appending(path: "saved/checkpoint")
     let intact = try Data(contentsOf: file)
+
     var format = intact
     format[8] = 200
     var magic = intact
@@ -248,6 +256,7 @@ import Testing
       (format, "the checkpoint was written by another version of distcheck (format \(format[8]))"),
       (magic, "is not a checkpoint"), (Data("this is a text, and no checkpoint at all".utf8), "is not a checkpoint"),
     ]
+
     var generator = SplitMix64(seed: 1)
     for _ in 0..<4 {
       var flipped = intact
@@ -255,6 +264,7 @@ import Testing
         UInt8(1) << UInt8.random(in: 0..<8, using: &generator)
       cases.append((flipped, "the checkpoint is incomplete or damaged: its checksum is wrong"))
     }
+
     for (data, message) in cases {
       try data.write(to: file)
       let outcome = try await run("resume saved")
@@ -263,6 +273,7 @@ import Testing
       #expect(outcome.output.isEmpty)
       #expect(try Data(contentsOf: file) == data)
     }
+
     try intact.write(to: file)
     #expect(Numbers(try await run("resume saved --json"))?.distinct == Long.states)
   }

@@ -163,6 +163,7 @@ import Testing
         }
       }
       """)
+
     let alone = try await shell("\"$distcheck\" shop.swift --verbose")
     let together = try await shell("ranks 2 shop.swift")
     #expect(alone.output.ranges(of: "--replay").count == 2, "\(alone.errors)")

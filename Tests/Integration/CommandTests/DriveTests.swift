@@ -188,6 +188,7 @@ import Testing
         static var models: Models { Model("two", Net()) }
       }
       """)
+
     try workspace.write(
       "net.py",
       """
@@ -201,6 +202,7 @@ import Testing
           else: reply["refused"] = True
           print(json.dumps(reply | {"state": {"net": [{"body": m["body"]} for m in net]}} | eval(sys.argv[1])), flush=True)
       """)
+
     for (body, code) in [(1, 0), (2, 12)] {
       try workspace.write(
         "log",
@@ -208,6 +210,7 @@ import Testing
       )
       #expect(try await workspace.run("verify", "net.swift", "log").code == code)
     }
+
     for (more, code) in [
       ("{}", 0), ("{'refuses': True}", 12),
       ("{'partial': True, 'state': {'sent': {}, 'net': [{}] * len(net)} if net else {}}", 65),

@@ -51,9 +51,11 @@ import Testing
     let whole = try #require(Numbers(try await workspace.search("\(search) --json")))
     let first = try await workspace.searchUntilTimeout("\(search) --checkpoint saved")
     try #require(first.code == 20)
+
     let intact = try Data(contentsOf: file)
     let body = Array(words(intact).dropLast(2))
     try #require(sealed(body) == intact)
+
     var random = SplitMix64(seed: model.count)
     // The header has the notes, the identity, the spill data, the counters, the coverage and the
     // lengths of two witnesses.
@@ -66,10 +68,12 @@ import Testing
       var forged = body
       forged[place] = others.randomElement(using: &random)!
       if forged == body { continue }
+
       try FileManager.default.createDirectory(
         at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
       try sealed(forged).write(to: file)
       let outcome = try await workspace.search("resume saved --json --threads 1 --timeout 300s")
+
       if outcome.code == 64 {
         #expect(outcome.errors.split(separator: "\n").count == 1)
         #expect(try words(Data(contentsOf: file)) == words(sealed(forged)), "it is not touched")

@@ -71,6 +71,7 @@ import Testing
         static func response(_ result: LogValue, to operation: Operation) throws -> Int { try result.integer }
       }
       """)
+
     for (name, code, text) in [
       ("next", 0, ""), ("trap", 75, "crashed"), ("peek", 75, "changed its state"), ("spin", 20, "does not return"),
     ] {
@@ -82,6 +83,7 @@ import Testing
       #expect(
         code == 0 || outcome.errors.contains("counter.swift: Counter \(text)") && outcome.errors.contains("h.csv:4"))
     }
+
     try workspace.write("none.swift", "struct Counter {}")
     #expect(try await history("h.csv --object none.swift").code == 65)
   }

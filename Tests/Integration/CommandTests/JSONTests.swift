@@ -57,8 +57,10 @@ import Testing
     try workspace.write("refused.swift", Self.refused)
     try workspace.write("broken.swift", "import DistCheck\nstruct Broken: Specification {}\n")
     try workspace.write("none.swift", "import DistCheck\n")
+
     let outcome = try await workspace.run("refused.swift", "broken.swift", "none.swift", "missing.swift", "--json")
     #expect(outcome.code == 65)
+
     let reports = try reports(outcome)
     #expect(
       reports.map { $0["spec"] as? String }
@@ -68,6 +70,7 @@ import Testing
     #expect(
       reports.map { $0["verdict"] as? String }
         == ["not-checked", "holds", "not-checked", "not-checked", "not-checked", "not-checked"])
+
     let reason =
       "two actions or two properties are called \"small\"; give each its own name, such as \"small \\(i)\" in a loop"
     #expect(
@@ -78,6 +81,7 @@ import Testing
         "missing.swift: no such file or folder",
       ])
     #expect((reports[2]["constants"] as? Object)?["step"] as? Int == 1)
+
     // An error that two models share is printed once.
     let lines = outcome.errors.split(separator: "\n")
     #expect(lines.first == "distcheck: refused.swift:12: model \"first\": \(reason)")
@@ -179,13 +183,16 @@ import Testing
   @Test func counterexample() async throws {
     let outcome = try await Library.run(.values, "--json")
     #expect(outcome.code == 12)
+
     let report = try #require(try reports(outcome).first)
     #expect(report["verdict"] as? String == "violated")
     #expect(report["complete"] as? Bool == false)
+
     let property = try #require((report["properties"] as? [Object])?.first)
     #expect(property["name"] as? String == "unfinished")
     #expect(property["kind"] as? String == "always")
     #expect(property["verdict"] as? String == "violated")
+
     let trace = try #require(property["trace"] as? Object)
     #expect(trace.keys.sorted() == ["declaration", "loop", "reasons", "steps", "token"])
     let steps = try #require(trace["steps"] as? [Object])
@@ -201,6 +208,7 @@ import Testing
         "Initial state", "Change(1, green)", "Fill", "Receive(vote(term: 1, granted: false))", "Deliver(0→1 green)",
         "End(4)",
       ])
+
     #expect(steps[0]["action"] is NSNull)
     #expect(steps[1]["action"] as? String == "Change")
     #expect(steps[4]["process"] as? String == "1")
@@ -215,6 +223,7 @@ import Testing
         + #""message":{"case":"vote","granted":true,"term":3},"network":[{"case":"vote","granted":false,"term":1}],"#
         + #""nodes":[1],"queue":["green","red"],"step":2,"terms":{"green":2,"red":-1},"#
         + #""values":[{"case":"from","value":1}]}"#)
+
     let changes = try #require(steps[2]["changes"] as? [Object])
     #expect(
       canonical(changes[0]) == #"{"added":[],"after":"2","before":"1","path":"step","removed":[]}"#)

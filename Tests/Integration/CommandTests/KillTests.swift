@@ -50,6 +50,7 @@ import Testing
     var generator = SplitMix64(seed: options.count)
     let checkpoint = workspace.folder.appending(path: "saved/checkpoint").path
     let begin = "counters.swift --no-self-check \(options) --checkpoint saved --checkpoint-every 30ms"
+
     var kills = 0
     var ends = 0
     while kills < Self.kills || ends == 0 {
@@ -58,6 +59,7 @@ import Testing
       let command = resumes ? "resume saved" : begin
       // A kill can leave the spill files behind after the finished checkpoint has been removed.
       if !resumes { try? FileManager.default.removeItem(at: workspace.folder.appending(path: "disk")) }
+
       if kills < Self.kills {
         // Every second run waits in the last state, so some are certain to be killed. A small search pauses, so that
         // checkpoints become due.
@@ -68,6 +70,7 @@ import Testing
       } else {
         _ = try await workspace.shell("exec \"$distcheck\" \(command) --json > out 2> errors", environment: build)
       }
+
       #expect(try workspace.contents(of: "errors").isEmpty, "\(command)")
       let output = try workspace.contents(of: "out")
       guard output.contains("\"verdict\""), let report = Outcome(code: 0, output: output, errors: "").report
@@ -75,6 +78,7 @@ import Testing
         kills += 1
         continue
       }
+
       ends += 1
       #expect(report["verdict"] as? String == "holds")
       #expect(report["distinctStates"] as? Int == Self.states)

@@ -34,12 +34,14 @@ import Testing
     var files: [String: String] = [:]
     var unchecked: Set<String> = []
     var printed = ""
+
     func checkAlone(_ names: Set<String>) async throws {
       for name in names.sorted() {
         let run = try await folder.distcheck([name])
         #expect(run.status == 0, "\(document.name): \(name)\n\(run.output)")
       }
     }
+
     for block in document.blocks {
       if let name = block["of"] {
         let source = try String(contentsOf: Package.root.appending(path: name), encoding: .utf8)
@@ -67,6 +69,7 @@ import Testing
           try object(block.text) == object(printed), "\(document.name):\(block.line): it prints\n\(printed)")
       }
     }
+
     try await checkAlone(unchecked)
   }
 

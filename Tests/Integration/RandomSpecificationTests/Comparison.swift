@@ -41,6 +41,7 @@ struct Comparison {
     let sources = batch.map { Renderer($0.expected.specification).source() }
     try Data(("import DistCheck\n\n" + sources.joined(separator: "\n")).utf8).write(to: file)
     defer { try? FileManager.default.removeItem(at: file) }
+
     var found: [Difference] = []
     for arguments in Self.runs where found.isEmpty || !stopsEarly {
       let outcome = try await command.run([name, "--json"] + arguments)
@@ -56,6 +57,7 @@ struct Comparison {
           Difference(seed: seed, model: "all", run: "", kind: Self.failure(outcome), details: Self.message(outcome))
         ]
       }
+
       if arguments.contains("--sieve"), batch.count > 2, reports.values.allSatisfy({ $0.sieved == 0 }) {
         found.append(Difference(seed: batch[0].seed, model: "all", run: "--sieve", kind: "no sieve", details: name))
       }
@@ -64,6 +66,7 @@ struct Comparison {
       {
         found.append(Difference(seed: batch[0].seed, model: "all", run: "--tables", kind: "no tables", details: name))
       }
+
       for (seed, expected) in batch {
         for (model, exploration) in expected.models {
           let run = arguments.joined(separator: " ")
@@ -81,6 +84,7 @@ struct Comparison {
         }
       }
     }
+
     return found
   }
 
@@ -127,16 +131,19 @@ struct Comparison {
     if report.verdict == "spec-error" || report.verdict == "none" {
       return [("refused or failed", report.error ?? "no message")]
     }
+
     var found: [(String, String)] = []
     func expect<Value: Equatable>(_ kind: String, _ right: Value, _ given: Value) {
       if right != given { found.append((kind, "\(right) is right, \(given) is given")) }
     }
+
     expect("states", right.distinct, report.distinct)
     expect("generated", right.generated, report.generated)
     expect("depth", right.depth, report.depth)
     expect("outside", right.outside, report.outside)
     expect("enabled", right.enabled, report.enabled)
     expect("taken", right.taken, report.taken)
+
     for (name, verdict, length) in right.outcomes {
       guard let given = report.outcomes[name] else {
         if name != "deadlock" { found.append(("no property", name)) }
@@ -146,6 +153,7 @@ struct Comparison {
       expect(name.hasPrefix("temporal") ? "temporal" : "property \(name)", verdict.rawValue, given.verdict)
       if let length, given.verdict == "violated" { expect("length of \(name)", length, given.length ?? 0) }
     }
+
     if right.hasFairBehaviour { expect("verdict", right.verdict.rawValue, report.verdict) }
     return found
   }

@@ -9,6 +9,7 @@ struct Components {
     var low: [Int: Int] = [:]
     var isOpen: Set<Int> = []
     var open: [Int] = []
+
     for root in nodes.sorted() where index[root] == nil {
       var calls: [(node: Int, next: [Int])] = []
       func enter(_ node: Int) {
@@ -18,6 +19,7 @@ struct Components {
         isOpen.insert(node)
         calls.append((node, successors(node).filter { nodes.contains($0) }))
       }
+
       enter(root)
       while let (node, next) = calls.last {
         if let successor = next.last {
@@ -29,9 +31,11 @@ struct Components {
           }
           continue
         }
+
         calls.removeLast()
         if let parent = calls.last?.node { low[parent] = min(low[parent]!, low[node]!) }
         guard low[node] == index[node] else { continue }
+
         var component: [Int] = []
         repeat {
           component.append(open.removeLast())

@@ -10,6 +10,7 @@ struct FieldRemoval {
     self.structure = structure
     self.field = field
     declarations = specification.declarations
+
     let scopes = Scopes(specification)
     var isNamed = false
     let removal = self
@@ -34,9 +35,11 @@ struct FieldRemoval {
         }
         return place
       })
+
     var copy = rewriter.rewrite(specification)
     // Also removes the field from expressions that construct the struct.
     copy = Rewriter(expression: { removal.construct($0) }).rewrite(copy)
+
     copy.declarations.structures[structure].fields.remove(at: field)
     if let link = copy.declarations.structures[structure].link {
       copy.declarations.structures[structure].link = link == field ? nil : link > field ? link - 1 : link

@@ -76,6 +76,7 @@ extension Generator {
     let parts = places(scope).filter { place, _ in
       place.path.count > 0 && place.path.allSatisfy { if case .field = $0 { true } else { false } }
     }
+
     let networks = parts.filter { if case .network = $0.type { true } else { false } }
     if random.chance(0.6), let (place, type) = networks.randomElement(using: &random),
       case .network(_, let message) = type
@@ -85,12 +86,14 @@ extension Generator {
       scope = scope.adding(variable, message)
       return .receiving(place, type, variable)
     }
+
     let choosable = parts.filter { element(of: $0.type) != nil }
     if random.chance(0.35), let (place, type) = choosable.randomElement(using: &random) {
       let variable = variable()
       scope = scope.adding(variable, element(of: type)!)
       return .each(place, type, variable)
     }
+
     let maps = parts.filter { if case .map(_, let value) = $0.type { element(of: value) != nil } else { false } }
     if random.chance(0.4), let (place, type) = maps.randomElement(using: &random), case .map(let key, let value) = type
     {
@@ -99,6 +102,7 @@ extension Generator {
       scope = scope.adding(owner, key).adding(variable, element(of: value)!)
       return .owned(owner, key, place.then(.key(key, .read(Place(root: owner)))), value, variable)
     }
+
     return parameters(&scope)
   }
 

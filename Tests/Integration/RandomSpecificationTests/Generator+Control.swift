@@ -10,12 +10,14 @@ extension Generator {
       }
     }
     guard let (place, type) = values.randomElement(using: &random) else { return nil }
+
     let cases: [[Type]]
     switch type {
     case .optional(let wrapped): cases = [[], [wrapped]]
     case .payload(let number): cases = declarations.payloads[number].cases
     default: return nil
     }
+
     var branches: [Statement.Branch] = []
     let isWhole = random.chance(0.6)
     for (index, types) in cases.enumerated() where isWhole || random.chance(0.6) {
@@ -30,6 +32,7 @@ extension Generator {
         .init(variant: index, variables: variables, body: statements(inner, count: count, depth: depth - 1)))
     }
     if branches.isEmpty { return nil }
+
     let otherwise = branches.count == cases.count ? nil : statements(scope, count: 1, depth: depth - 1)
     return [.match(type, .read(place), branches, otherwise: otherwise)]
   }

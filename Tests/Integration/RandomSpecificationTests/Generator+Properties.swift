@@ -2,26 +2,31 @@ extension Generator {
   mutating func makeProperties() {
     var scope = Scope(hasFunctions: true)
     scope.variables = [(.state, .structure(0), false)] + constants
+
     for number in 0..<random.int(1...3) {
       let question = condition(scope, depth: 3)
       // A `Sometimes` property does not stop the search, so most specifications are explored completely.
       specification.properties.append(RandomProperty(name: "p\(number)", kind: .sometimes(question)))
     }
+
     if random.chance(0.3) {
       let conditions = (0..<3).map { _ in condition(scope, depth: 2) }
       specification.properties.append(
         RandomProperty(name: "invariant", kind: .always(.apply(.or, .bool, conditions))))
     }
+
     if random.chance(0.3) {
       var both = scope
       both.variables.append((.after, .structure(0), false))
       let conditions = (0..<4).map { _ in condition(both, depth: 2) }
       specification.properties.append(RandomProperty(name: "step", kind: .step(.apply(.or, .bool, conditions))))
     }
+
     if random.chance(0.25) {
       specification.constraint = .apply(.or, .bool, [condition(scope, depth: 2), condition(scope)])
     }
     if random.chance(0.15) { specification.mayStop = condition(scope, depth: 2) }
+
     if style.isCyclic {
       for number in 0..<random.int(1...3) {
         specification.properties.append(

@@ -63,6 +63,7 @@ extension Generator {
 
   mutating func change(_ place: Place, _ type: Type, _ scope: Scope) -> [Statement]? {
     if random.chance(0.15) { return assign(place, type, scope) }
+
     let isCareless = style.isCareless && random.chance(0.15)
     func guarded(_ statement: Statement, _ conditions: RandomExpression...) -> [Statement] {
       isCareless ? [statement] : [.conditional(.apply(.and, .bool, conditions), [statement], [])]
@@ -71,6 +72,7 @@ extension Generator {
       .apply(.not, .bool, [.apply(.countIsAtLeast(capacity - count + 1), type, [.read(place)])])
     }
     let isNotEmpty = RandomExpression.apply(.not, .bool, [.apply(.isEmpty, type, [.read(place)])])
+
     switch type {
     case .bool: return [.mutate(.toggle, place, type, [])]
     case .bounded(let lower, let upper):

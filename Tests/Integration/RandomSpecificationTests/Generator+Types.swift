@@ -110,6 +110,7 @@ extension Generator {
   private mutating func message(_ depth: Int) -> Type {
     let known = made.filter(isMessage)
     if !known.isEmpty && random.chance(0.3) { return random.pick(known) }
+
     switch random.int(0...2) {
     case 0:
       guard case .structure(let number) = structure(max(1, depth)) else { preconditionFailure() }

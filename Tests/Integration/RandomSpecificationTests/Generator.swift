@@ -147,18 +147,21 @@ struct Generator {
       specification.mayStop = .literal(.bool, .bool(true))
     }
     specification.models = [model]
+
     if !specification.constants.isEmpty && random.chance(0.6) {
       model.name = "\(name) other"
       model.constants = specification.constants.map { random.chance(0.7) ? literal($0.type) : nil }
       specification.models.append(model)
       model.constants = []
     }
+
     if style.isSymmetric {
       model.name = "\(name) symmetric"
       model.isSymmetric = true
       specification.models.append(model)
       model.isSymmetric = false
     }
+
     // A loss action has no parameters that distinguish its instances.
     let hasLoss = specification.actions.contains { if case .losing = $0.choice { true } else { false } }
     if style.isCyclic && random.chance(0.5) {
@@ -166,6 +169,7 @@ struct Generator {
       model.fairness = RandomFairness(strength: random.pick([.weak, .strong]), isEach: !hasLoss && random.chance(0.4))
       specification.models.append(model)
     }
+
     if style.isCyclic && style.isSymmetric && !hasLoss {
       model.name = "\(name) symmetric and fair"
       model.isSymmetric = true

@@ -128,6 +128,7 @@ extension Interpreter {
       if parts.count == capacity(type) { throw Failure() }
       return value.with(sorts ? (parts + [element]).sorted() : parts + [element])
     }
+
     switch mutation {
     case .toggle: return .bool(!value.isTrue)
     case .add(let amount):

@@ -25,6 +25,7 @@ struct InterpreterTests {
     func equals(_ number: Int) -> RandomExpression {
       .apply(.equal, type, [.read(counter), .literal(type, .number(number))])
     }
+
     specification.initial = [InitialState(fields: [.literal(type, .number(0))])]
     specification.actions = [
       RandomAction(
@@ -34,21 +35,25 @@ struct InterpreterTests {
         name: "back", choice: .finite([]), guards: equals(2),
         effect: [.assign(counter, .literal(type, .number(0)))]),
     ]
+
     func violates(_ formula: RandomFormula, _ strength: RandomFairness.Strength?) throws -> Bool {
       let graph = try #require(
         TemporalGraph(
           Interpreter(specification), fairness: { _ in RandomFairness(strength: strength) }, limit: 10))
       return try #require(graph.violates(formula) as Bool?)
     }
+
     // Without fairness, the counter may stop. With weak fairness, it may cycle between 0 and 2 forever. Strong fairness
     // of "up" does not help.
     let ends = RandomFormula.eventually(.now(equals(3)))
     #expect(try violates(ends, nil))
     #expect(try violates(ends, .weak))
     #expect(try violates(ends, .strong))
+
     let moves = RandomFormula.always(.eventually(.or(.now(equals(2)), .now(equals(3)))))
     #expect(try violates(moves, nil))
     #expect(try !violates(moves, .weak))
+
     #expect(try !violates(.until(.not(.now(equals(3))), .now(equals(2))), .weak))
     #expect(try violates(.next(.now(equals(1))), nil))
     #expect(try !violates(.next(.now(equals(1))), .weak))
@@ -72,15 +77,18 @@ private struct TwoPhaseCommit {
     specification.declarations.identities = [Identity(count: resourceManagers, isInterchangeable: true)]
     let map = Type.map(.identity(0), phase)
     specification.declarations.structures = [Structure(fields: [map, manager, set, set, .bool, .bool])]
+
     let empty = RandomExpression.literal(set, .list([]))
     let no = RandomExpression.literal(.bool, .bool(false))
     let working = Plain.list([Plain](repeating: .number(0), count: resourceManagers))
     specification.initial = [
       InitialState(fields: [.literal(map, working), .literal(manager, .number(0)), empty, empty, no, no])
     ]
+
     let identity = RandomExpression.read(Place(root: rm))
     let all = RandomExpression.literal(set, .list((0..<resourceManagers).map { .number($0) }))
     let working0 = RandomExpression.apply(.equal, phase, [.read(phasePlace), .literal(phase, .number(0))])
+
     add(
       "TMRcvPrepared", for: true, [isUndecided, .apply(.contains, set, [.read(place(.sentPrepared)), identity])],
       [.mutate(.insert, place(.tmPrepared), set, [identity])])

@@ -77,6 +77,7 @@ extension Renderer {
 
   func action(_ action: RandomAction) -> [String] {
     let fair = action.fairness.strength == nil ? "" : ", fairness: \(fairness(action.fairness))"
+
     func lines(_ header: String, _ variables: [String]) -> [String] {
       let names = (["s"] + variables).joined(separator: ", ")
       let binding = action.binding
@@ -87,12 +88,14 @@ extension Renderer {
         finding = ""
         result = " -> \(type(binding.type))"
       }
+
       let found = binding.map { ", \($0.variable.name)" } ?? ""
       return [
         "Action(\"\(action.name)\"\(header)\(finding)\(fair)) { \(names)\(result) in",
         expression(binding?.content ?? action.guards), "} then: { \(names)\(found) in",
       ] + statements(action.effect) + ["}"] + fairPart(action)
     }
+
     switch action.choice {
     case .finite(let parameters):
       let types = parameters.map { "\(type($0.type)).self" }.joined(separator: ", ")

@@ -71,6 +71,7 @@ struct Renderer {
     for (number, structure) in declarations.structures.enumerated() {
       rest.append((type(.structure(number)), self.structure(structure, number)))
     }
+
     var lines: [String] = []
     while true {
       let words = Self.words(lines + text)

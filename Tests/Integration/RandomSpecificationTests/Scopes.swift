@@ -9,6 +9,7 @@ struct Scopes {
   init(_ specification: RandomSpecification) {
     self.specification = specification
     for constant in specification.constants { types[constant.variable] = constant.type }
+
     for function in specification.functions {
       known = Set(function.parameters.map(\.variable))
       if let receiver = function.receiver {
@@ -22,16 +23,19 @@ struct Scopes {
         isValid = false
       }
     }
+
     for state in specification.initial {
       known = []
       if let (variable, type) = state.loop { declare(variable, type) }
       state.fields.forEach { visit($0) }
     }
+
     for action in specification.actions { visit(action) }
     for property in specification.properties {
       known = [.state, .after]
       visit(property.kind)
     }
+
     known = [.state]
     if let constraint = specification.constraint { visit(constraint) }
     if let mayStop = specification.mayStop { visit(mayStop) }

@@ -28,6 +28,7 @@ struct Shrinker {
           batch.append(expected)
         }
         if batch.isEmpty || ContinuousClock.now > deadline { break }
+
         if let smaller = try await firstAlike(batch, best.1) {
           best = smaller
           size = Self.size(best.0.specification)
@@ -38,6 +39,7 @@ struct Shrinker {
         if ContinuousClock.now > deadline { return best }
       }
     }
+
     return best
   }
 

@@ -39,6 +39,7 @@ struct TemporalGraph {
     let constraint = interpreter.specification.constraint
     var numbers: [Plain: Int] = [:]
     var failed = false
+
     func number(_ state: Plain, _ graph: inout TemporalGraph) -> Int? {
       if let known = numbers[state] { return known }
       if let constraint, (try? interpreter.evaluate(constraint, interpreter.environment(state)).isTrue) != true {
@@ -48,8 +49,10 @@ struct TemporalGraph {
       graph.states.append(state)
       return graph.states.count - 1
     }
+
     guard let initialStates = try? interpreter.initialStates() else { return nil }
     initial = Set(initialStates.compactMap { number($0, &self) }).sorted()
+
     var next = 0
     while next < states.count {
       if states.count > limit { return nil }
@@ -69,6 +72,7 @@ struct TemporalGraph {
         enabled.formUnion(conditions)
         if let target = number(step.target, &self) { taken[target, default: []].formUnion(conditions) }
       }
+
       self.enabled.append(enabled)
       conditions.formUnion(enabled)
       outgoing.append([])
@@ -80,6 +84,7 @@ struct TemporalGraph {
       }
       next += 1
     }
+
     if failed { return nil }
   }
 
@@ -96,12 +101,14 @@ struct TemporalGraph {
     let tableau = Tableau(formula)
     let guesses = 1 << tableau.temporal.count
     guard guesses * edges.count <= 400_000 else { return nil }
+
     // The truth values at each product node, indexed by edge and guess.
     var truth = [Tableau.Truth](repeating: Tableau.Truth(), count: edges.count * guesses)
     for (index, edge) in edges.enumerated() {
       let atoms = tableau.atoms.map { isTrue($0, edge) }
       for guess in 0..<guesses { truth[index * guesses + guess] = tableau.truth(atoms: atoms, guess: guess) }
     }
+
     // Groups the nodes by edge, and then by the guess that they confirm.
     var byTruth: [Int: [Int: [Int]]] = [:]
     for node in truth.indices { byTruth[node / guesses, default: [:]][truth[node].needed, default: []].append(node) }
@@ -110,6 +117,7 @@ struct TemporalGraph {
       let next = edge.isStop ? [node / guesses] : outgoing[edge.target]
       return next.flatMap { byTruth[$0]?[node % guesses] ?? [] }
     }
+
     let roots = initial.flatMap { outgoing[$0] }.flatMap { edge in
       (0..<guesses).map { edge * guesses + $0 }.filter { truth[$0].isTrue }
     }
@@ -118,6 +126,7 @@ struct TemporalGraph {
     while let node = rest.popLast() {
       for next in successors(node) where reached.insert(next).inserted { rest.append(next) }
     }
+
     return hasFairCycle(reached, successors) { node in
       let edge = edges[node / guesses]
       return Labels(

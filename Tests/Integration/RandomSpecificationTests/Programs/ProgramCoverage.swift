@@ -43,20 +43,24 @@ enum ProgramCoverage {
   /// The source fragments and the interpreter's outcomes that occur in a trial.
   static func constructs(of trial: Programs.Trial) -> Set<String> {
     if trial.graph.interpreter.mistakes.isCertain { return ["mistake"] }
+
     let source = Programs.Renderer.file(of: [trial])
     var found = Set(pieces.filter(source.contains))
+
     let graph = trial.graph
     let judge = Programs.Judge(trial: trial)
     for model in trial.models where !model.isSymmetric {
       let name = model.checksDeadlock ? "deadlock" : model.property.name.filter(\.isLetter)
       found.insert("\(name) \(judge.expectation(model).isViolated ? "fails" : "holds")")
     }
+
     found.formUnion(graph.edges.joined().compactMap(\.step.fault?.rawValue))
     let titles = Set(graph.edges.joined().map(\.step.title)).joined()
     found.formUnion(steps.filter(titles.contains) + graph.interpreter.jumps.map { "me.\($0)()" })
     found.formUnion(Programs.Goal.allCases.filter(graph.reaches).map(\.rawValue))
     if trial.scenarios.contains(where: { $0.impossible != nil }) { found.insert("impossible step") }
     if graph.lateRequests.values.contains([false, true]) { found.insert("rare change") }
+
     for state in graph.states {
       for process in state.processes.joined() where found.contains("twoRequests") {
         let busy = process.threads.indices.filter { process.threads[$0].held != nil }
@@ -64,9 +68,11 @@ enum ProgramCoverage {
       }
       if state.requests.joined().contains(where: \.isOrphan) { found.insert("orphaned put") }
     }
+
     let observed = graph.observed(by: [])
     let counts = [trial.alive.most, nil].map { graph.count(observed: observed, alive: $0, isSymmetric: false) }
     if counts[0] < counts[1] { found.insert("dead local") }
+
     for first in trial.design.roles.flatMap(\.routines).map({ $0.program[0] }) where first.name == nil {
       if case .branch = first.kind { found.insert("condition first") }
     }

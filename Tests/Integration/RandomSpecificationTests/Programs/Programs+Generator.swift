@@ -87,6 +87,7 @@ extension Programs {
     private mutating func chooseFeatures() {
       design.features = Set(
         Feature.allCases.filter { random.chance($0 == .clocks ? 0.05 : $0 == .staleReads ? 0.6 : 0.25) })
+
       var kinds: [Service.Kind] = random.weighted([
         (7, []), (4, [.service]), (7, [.method]), (3, [.method, .method]), (1, [.service, .method]), (3, [.store]),
         (1, [.method, .store]),
@@ -103,6 +104,7 @@ extension Programs {
       case .mistake, nil: break
       }
       if kinds.contains(.store) { design.features.insert(.counters) }
+
       design.clients = random.weighted([(2, 1), (5, 2), (2, 3)])
       design.servers = random.weighted([(3, 1), (3, 2), (1, 3)])
       design.mapKey = random.pick([.hue, .bounded, .flag])
@@ -112,6 +114,7 @@ extension Programs {
         + Shared.entries.map { _ in Field(name: "map", sort: .bounded) }
         + ["issued", "seen[false]", "seen[true]"].map { Field(name: $0, sort: .counter) }
         + [Field(name: "held", sort: .optionalCounter, initial: -1)]
+
       for name in ["p", "q", "r"].prefix(
         random.weighted(kinds.contains(.method) ? [(2, 1), (6, 2), (1, 3)] : [(1, 1), (1, 2)]))
       {
@@ -128,20 +131,24 @@ extension Programs {
         role.keepsInitialLocals = role.given != nil && role.crashes != .never && random.chance(0.6)
         design.roles.append(role)
       }
+
       design.jobs = random.pick(Jobs.allCases)
       if design.goal == .secondReply {
         design.roles[0].family = .single
         design.roles[0].given = .constant(1)
       }
+
       for kind in kinds { addService(kind) }
       if design.hasStore { chooseStore() }
       design.isFairToEachCaller = !kinds.isEmpty && chance(0.3, for: .starvation)
       design.network = channel(kinds.isEmpty ? 0.5 : 0.1)
       design.packets = channel(design.roles[0].family == .client && kinds.isEmpty ? 0.5 : 0)
+
       let limits = Fault.allCases.map { ($0, random.weighted([(2, 0), (4, 1), (2, 2), (1, 3), (2, Int.max)])) }
       let allowed = Dictionary(uniqueKeysWithValues: limits.filter { $0.1 > 0 })
       design.budget = random.weighted([(4, .unlimited), (2, .total(random.int(0...3))), (3, .kinds(allowed))])
       if design.goal == .secondReply { design.budget = .total(random.int(1...2)) }
+
       // A view prevents late requests from being dropped, and so does a limit on the faults that can affect them.
       guard design.goal == .lateRead else { return }
       design.features.remove(.view)
@@ -219,6 +226,7 @@ extension Programs {
     private mutating func writeProperties() {
       isProperty = true
       arguments = 0
+
       var everything = Condition.always
       for (index, role) in design.roles.enumerated() {
         for local in role.locals.indices {
@@ -226,26 +234,32 @@ extension Programs {
           everything = .and(everything, .less(census, .constant(3)))
         }
       }
+
       var claims: [(String, Property.Claim)] = [("nothing", .always(.always)), ("locals", .always(everything))]
       // This property holds, but reads a local or the ghost only when two conditions are true.
       let hidden = has(.ghost) && random.chance(0.5) ? Term.cell(.shared(Shared.ghost)) : census(ofLocal: true)
       claims.append(("rare", .always(.or(.not(.and(condition(), condition())), .less(hidden, .constant(3))))))
+
       for name in ["first", "second"] {
         let last = Condition.equal(name == "first" ? hidden : term(), .constant(random.int(0...2)))
         let progress = Condition.less(.constant(0), census(ofLocal: false))
         claims.append((name, .always(.not(.and(progress, .and(condition(), last))))))
       }
+
       if has(.counters) {
         let cell = counter()
         claims.append(("step", .step(cell, random.chance(0.7) ? cell : counter())))
       }
+
       let isDone = Condition.less(.constant(0), .census(role: 0, .isDone, usesSets: true))
       claims.append(("eventually", .eventually(random.chance(0.5) ? isDone : condition())))
       claims.append(("leads", response()))
+
       let asserted = design.roles.flatMap(\.statements).compactMap {
         if case .assert = $0.kind { $0.name } else { nil }
       }
       claims += Set(asserted).sorted().map { ($0, .always(.asserted($0))) }
+
       design.properties = claims.map { Property(name: $0, claim: $1) }
     }
   }

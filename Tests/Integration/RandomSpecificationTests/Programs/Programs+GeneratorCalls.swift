@@ -71,17 +71,20 @@ extension Programs.Generator {
     if mayCount { single += [.fixed(random.int(0...size - 1)), .computed(term(arguments: 0))] }
     if service.target == .client && family == .client { single.append(.owner) }
     if service.target == .client && context.hasCurrent && design.loopsOverClients { single = [.current] }
+
     if !single.isEmpty && design.goal != .secondReply && random.chance(size == 1 ? 0.9 : 0.4) {
       call.targets = random.pick(single)
       if service.hasReply { call.into = local(among: [.bounded, .optional]) }
       return
     }
+
     let hasOthers = family == service.target && family != .single
     call.targets = random.weighted([
       (3, .all), (hasOthers ? 4 : 0, .others), (mayCount ? 1 : 0, .upTo(term(arguments: 0))),
     ])
     call.quorum = random.pick([.all, .majority, .majority, .count(1), .count(random.int(0...size))])
     call.deduplicates = !chance(0.25, for: .secondReply)
+
     if case .count(0) = call.quorum {
       call.attempts = nil
       call.accepting = .toLastAttempt

@@ -113,11 +113,13 @@ extension Programs.Generator {
     if design.packets != nil && family == .client && random.chance(0.3) {
       return .post(term(), toAll: random.chance(0.5))
     }
+
     if design.hasStore && !hasAdvanced && random.chance(design.history > 0 ? 0.25 : 0.05) {
       hasAdvanced = true
       return .put(key: random.chance(0.75) ? 0 : 1, term())
     }
     if design.history > 0 && random.chance(0.05) { return .compact }
+
     if has(.jobs) && random.chance(0.15) { return .push(term()) }
     if context.hasCurrent && design.loopsOverClients && random.chance(0.3) { return .appoint }
     if has(.counters) && random.chance(design.hasStore && !hasCounterArgument ? 0.1 : 0.5) { return counterEffect() }
@@ -132,6 +134,7 @@ extension Programs.Generator {
     if has(.map) && design.mapKey == .bounded && random.chance(0.2) {
       return .fill(end: term(), isClosed: random.chance(0.5), random.int(0...2))
     }
+
     switch random.int(0...9) {
     case 0...1: return .when(condition(), [effect()], random.chance(0.4) ? [effect()] : [])
     case 2...3: return .turn(variable())

@@ -185,6 +185,7 @@ extension Programs.Generator {
     arguments = 0
     let isNamed = mustBeStep || random.chance(0.5)
     let result: Instruction
+
     // A branch of `Either` cannot begin with a loop.
     switch mustBeStep ? random.pick([0, 6]) : random.int(0...9) {
     case 0...3:
@@ -212,6 +213,7 @@ extension Programs.Generator {
       context.isInLoop = true
       result.blocks = [block(size: size, beginsWithStep: true) + [exit]]
     }
+
     return result
   }
 }

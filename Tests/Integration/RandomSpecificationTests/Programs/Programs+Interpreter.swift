@@ -187,6 +187,7 @@ extension Programs {
 
     private func addAction(_ index: Int, _ start: Evaluation) {
       let action = design.actions[index]
+
       func attempt(_ start: Evaluation, _ arguments: [Int], _ texts: [String], _ delivery: Delivery? = nil) {
         var evaluation = start
         evaluation.arguments = arguments
@@ -195,6 +196,7 @@ extension Programs {
         let body = server?.body ?? action.body
         guard evaluation.holds(body.condition) else { return }
         if case .finding(let term) = action.kind { evaluation.arguments = [evaluation.value(term)] }
+
         evaluation.run(body.effects)
         if let server { reply(server, to: delivery!.message, &evaluation) }
         let fault = server?.isFaulty == true ? .byzantine : delivery?.fault
@@ -202,6 +204,7 @@ extension Programs {
           action.name, texts + (delivery?.remark ?? []), evaluation.state, fault: fault,
           agent: agent(ofAction: index, taking: delivery?.message))
       }
+
       switch action.kind {
       case .plain, .finding: attempt(start, [], [])
       case .choosing: for value in 0...2 { attempt(start, [value], ["\(value)"]) }

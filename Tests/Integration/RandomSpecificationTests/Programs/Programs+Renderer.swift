@@ -127,15 +127,18 @@ extension Programs {
     private func statement(_ statement: Instruction, _ role: Int) -> [String] {
       let code = Code(design: design, role: role)
       let name = "\"\(statement.name ?? "")\""
+
       func test(_ condition: Condition) -> String {
         statement.name == nil
           ? "({ me in \(code.text(condition)) })" : "(\(name), { s, me in \(code.text(condition)) })"
       }
+
       func compound(_ head: String, separator: String = "") -> [String] {
         statement.blocks.enumerated().flatMap { number, inner in
           [number == 0 ? "\(head) {" : "} \(separator): {"] + indented(block(inner, role))
         } + ["}"]
       }
+
       switch statement.kind {
       case .line(let body, chooses: false): return ["Line(\(name)) " + code.closures("s, me", body)]
       case .line(let body, chooses: true):

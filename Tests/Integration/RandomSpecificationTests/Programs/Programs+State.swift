@@ -242,6 +242,7 @@ extension Programs.Design {
     for _ in 0..<clients {
       orders = orders.flatMap { order in (0..<clients).filter { !order.contains($0) }.map { order + [$0] } }
     }
+
     return orders.map { order in
       var image = state
       image.owner = state.owner.map { order[$0] }
@@ -251,6 +252,7 @@ extension Programs.Design {
         }
         if !state.clocks.isEmpty { image.clocks[new] = state.clocks[old] }
       }
+
       for index in state.packets.indices { image.packets[index].link = state.packets[index].link.map { order[$0] } }
       for (key, holder) in state.holders where roles[holder[0]].family == .client {
         image.holders[key]![1] = order[holder[1]]
@@ -259,10 +261,12 @@ extension Programs.Design {
         if roles[$0.link[0]].family == .client { $0.link[1] = order[$0.link[1]] }
         if services[$0.service].target == .client { $0.link[4] = order[$0.target] }
       }
+
       func renamed<Value>(_ map: [Int: Value], of service: Int) -> [Int: Value] {
         guard !map.isEmpty, services[service].target == .client else { return map }
         return Dictionary(uniqueKeysWithValues: map.map { (order[$0], $1) })
       }
+
       image.changeThreads {
         guard let call = $0.stack.next?.call else { return }
         $0.asked = renamed($0.asked, of: call.service)
@@ -275,6 +279,7 @@ extension Programs.Design {
           process.current = process.current.map { order[$0] }
         }
       }
+
       return canonical(tidied(image))
     }
   }

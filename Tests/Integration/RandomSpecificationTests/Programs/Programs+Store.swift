@@ -61,17 +61,20 @@ extension Programs.Interpreter {
     let name = design.actions[action].name
     let service = design.services.count - 1
     let entries = start.state.entries
+
     for delivery in deliveries(\.requests[service], design.services[service].channel, start) {
       var evaluation = delivery.evaluation
       let request = delivery.message
       let key = request.key
       let succeeds = request.succeeds(on: entries)
+
       func answer(_ name: String, _ entry: Programs.Entry, _ fault: Programs.Fault?) {
         var next = evaluation.state
         next.reply([entry.value, succeeds ? 1 : 0, entry.version], to: request)
         let agent = agent(ofAction: action, taking: request)
         add(name, texts(ofRequest: request) + delivery.remark, next, fault: fault, agent: agent)
       }
+
       if succeeds && request.kind != .get {
         evaluation.write(request.values[1], to: key, isLeased: request.kind == .lease)
         let isHeld = design.hasHolders && request.kind == .lease && !request.isOrphan
@@ -79,6 +82,7 @@ extension Programs.Interpreter {
       }
       if !succeeds { goals.insert(.refusedWrite) }
       answer(name, evaluation.state.entries[key], delivery.fault)
+
       guard request.kind == .get && design.features.contains(.staleReads) && delivery.fault == nil else { continue }
       var past = start.state.changes.filter { $0.key == key }.map(\.old)
       if design.history == 0 && entries[key] != entries[key + 2] { past = [entries[key + 2]] }
@@ -86,6 +90,7 @@ extension Programs.Interpreter {
         answer(name + ": stale read" + (depth == 1 ? "" : " \(depth)"), entry, .staleRead)
       }
     }
+
     for key in 0...1 where entries[key].isLeased && start.state.holders[key] == nil {
       var evaluation = start
       evaluation.write(0, to: key)

@@ -14,6 +14,7 @@ extension Programs.Interpreter {
         evaluation.arguments = arguments
         guard evaluation.holds(body.condition) else { return usage.note(evaluation, thread: thread, isTaken: false) }
         evaluation.run(body.effects)
+
         var fault = delivery?.fault
         var agent: Programs.Agent?
         if let server = step.server, let request = delivery?.message {
@@ -44,9 +45,11 @@ extension Programs.Interpreter {
           evaluation.process.threads[thread].held = nil
           reply(server, to: request, &evaluation)
         }
+
         proceed(thread, with: rest, &evaluation)
         finish(step.title, texts + (delivery?.remark ?? []), thread, evaluation, fault: fault, agent: agent)
       }
+
       func moveCursor(to current: Int?, before others: [Int], _ texts: [String] = []) {
         var evaluation = start
         if current != nil { evaluation.reading(Programs.Local.cursor) }
@@ -56,12 +59,14 @@ extension Programs.Interpreter {
         proceed(thread, with: rest.entering(step), &evaluation)
         finish(step.title, texts, thread, evaluation)
       }
+
       func decide(_ condition: Programs.Condition?) {
         var evaluation = start
         let outcome = evaluation.holds(condition)
         proceed(thread, with: rest.deciding(step, outcome), &evaluation)
         finish(step.title, [], thread, evaluation)
       }
+
       switch step.kind {
       case .line(let body, chooses: false): attempt(body)
       case .line(let body, chooses: true): for value in 0...2 { attempt(body, [value], ["\(value)"]) }

@@ -92,21 +92,25 @@ extension Programs {
         scenario.titles.append(edge.step.title)
         node = edge.target
       }
+
       let values = Shared.plain.map { Condition.equal(.cell(.shared($0)), .constant(graph.states[node].shared[$0])) }
       scenario.check = .and(values[0], values[1])
       guard stumbles else { return scenario }
+
       /// Whether a title in a scenario matches a step. A title without arguments matches every instance of its action,
       /// and a title without `#` matches every thread.
       func names(_ title: String, _ step: Step) -> Bool {
         let shared = step.title.replacing(/#[2-4]/, with: "")
         return step.title.hasPrefix(title + "(") || shared == title || shared.hasPrefix(title + "(")
       }
+
       func targets(_ nodes: Set<Int>, _ title: String) -> Set<Int> {
         let edges = nodes.flatMap {
           graph.edges(from: $0, titled: title) + graph.edges[$0].filter { names(title, $0.step) }
         }
         return Set(edges.map(\.target))
       }
+
       let ends = scenario.titles.reduce([0], targets)
       let others = Set(graph.edges.joined().map(\.step.title)).sorted().filter {
         !$0.contains("*") && targets(ends, $0).isEmpty

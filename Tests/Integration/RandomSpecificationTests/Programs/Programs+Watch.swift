@@ -14,12 +14,14 @@ extension Programs.Interpreter {
     let cache = start.reading(Programs.Local.cache).cache
     let store = start.state
     usage.note(start, thread: start.thread, isTaken: false)
+
     func step(_ suffix: String, _ texts: [String] = [], fault: Programs.Fault? = nil, _ run: (inout Evaluation) -> Void)
     {
       var evaluation = start
       run(&evaluation)
       finish(name + suffix, texts, start.thread, evaluation, fault: fault)
     }
+
     if let list = cache.list {
       step(": listed") {
         $0.process.cache = Programs.Cache(content: list, isSynced: true, isWatching: true)

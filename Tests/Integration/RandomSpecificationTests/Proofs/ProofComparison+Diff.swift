@@ -12,9 +12,11 @@ extension ProofComparison {
       ]
       return expectations.map { (specification: specification, model: specification.model($0.role), isSame: $0.isSame) }
     }
+
     let outcome = try await command.run(
       ["diff", Self.firstFile, Self.secondFile, "--optimize", "never"] + cases.flatMap { ["--model", $0.model] }
         + Self.timeout)
+
     // `diff` has no JSON output. For each model, it prints a line that starts with the name,
     // followed by indented lines.
     let lines = outcome.output.split(separator: "\n")
@@ -23,6 +25,7 @@ extension ProofComparison {
         differs(specification, model, "diff", "no report", Self.summary(of: outcome))
         continue
       }
+
       count(isSame ? .same : .changed)
       if lines[start].hasPrefix("\(model): the same") != isSame {
         let said = [lines[start]] + lines[(start + 1)...].prefix { $0.hasPrefix(" ") }.prefix(1)

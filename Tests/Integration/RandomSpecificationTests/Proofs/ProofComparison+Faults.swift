@@ -4,9 +4,11 @@ extension ProofComparison {
   /// Checks `--fewest-faults`, with and without `--faults`, against a separate search for each fault budget.
   mutating func compareFewestFaults(of specification: ProofSpecification) async throws {
     guard specification.faultInvariant != nil else { return }
+
     let model = specification.model(.faults)
     let limit = ProofSpecification.faultLimit
     let breaking = ProofSpecification.budgets.filter { plain[specification.model($0)]?.verdict == "violated" }
+
     for budget in [nil, "crash=1", "crash=1,loss=any"] {
       let options = ["--fewest-faults", "\(limit)"] + (budget.map { ["--faults", $0] } ?? [])
       let run = options.joined(separator: " ")
@@ -15,11 +17,13 @@ extension ProofComparison {
         differs(specification, model, run, "no verdict", answers[model]?.summary ?? Self.summary(of: outcome))
         continue
       }
+
       let allowed = breaking.filter { Self.allows(budget ?? "any", $0) }
       let right = allowed.filter { one in !allowed.contains { $0 != one && $0.isWithin(one) } }
       let given = (faults["fewest"] as? [[String: Int]] ?? []).map {
         Faults(crash: $0["crash"] ?? 0, loss: $0["loss"] ?? 0)
       }
+
       if Set(given) != Set(right) || (answer.verdict == "holds") != right.isEmpty {
         differs(specification, model, run, "fewest faults", "\(right) is right, not \(given) (\(answer.verdict))")
       } else if right.isEmpty {

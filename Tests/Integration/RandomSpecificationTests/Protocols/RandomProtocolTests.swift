@@ -94,14 +94,17 @@ import Testing
     var batch = seeds.map(Candidate.init)
     try Data(RandomProtocol.file(of: batch.map(\.subject)).utf8).write(
       to: command.folder.appending(path: "random.swift"))
+
     for run in Self.runsOfAll + Self.sharedRuns {
       func search(_ models: [String]) async throws -> Outcome {
         try await command.run(
           ["random.swift", "--json", "--no-self-check"] + run + models.flatMap { ["--model", $0] })
       }
+
       let whole = try await search(batch.flatMap { $0.models(for: run) })
       let all = Report.reports(in: whole.output)
       try #require(!all.isEmpty || whole.code != 65, "seeds \(seeds) do not compile: \(whole.errors)")
+
       for (index, candidate) in batch.enumerated() {
         let names = candidate.models(for: run)
         var outcome = whole
@@ -111,6 +114,7 @@ import Testing
           outcome = try await search(names)
           reports = Report.reports(in: outcome.output)
         }
+
         if run[0] == "--tables" { batch[index].served.subtract(names.filter { reports[$0]?.isServed != true }) }
         let differences = candidate.subject.differences(of: names, reports, outcome)
         guard !candidate.differs, let difference = differences.first else { continue }
@@ -118,6 +122,7 @@ import Testing
         try record("seed \(candidate.seed), \(run.joined(separator: " ")), \(difference)", of: candidate)
       }
     }
+
     return batch
   }
 
