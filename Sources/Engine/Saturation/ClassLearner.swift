@@ -94,7 +94,11 @@ final class ClassLearner {
   }
 
   private func inbox(of local: Int) -> FlatList<Int32> { messages.inboxes[graph.receiver(of: local)] }
-  private func partition(of local: Int) -> UnsafeMutablePointer<Int32> { labels.base + starts[local] }
+
+  private func partition(of local: Int) -> UnsafeMutablePointer<Int32> {
+    assert(starts[local] + inbox(of: local).count < labels.count)
+    return labels.base + starts[local]
+  }
 
   /// Groups positions by key: each position is labelled with the first position that has the same key.
   @inline(never)

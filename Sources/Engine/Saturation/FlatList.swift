@@ -38,6 +38,7 @@ struct FlatList<Element: BitwiseCopyable> {
 
   /// Appends uninitialised elements, and returns the address of the first.
   func extend(by added: Int) -> UnsafeMutablePointer<Element> {
+    assert(added >= 0)
     let first = count
     if first &+ added > header.pointee.capacity { reserve(2 * (first + added)) }
     header.pointee.count = first &+ added
@@ -52,7 +53,11 @@ struct FlatList<Element: BitwiseCopyable> {
 
   func append(repeating element: Element, count: Int) { extend(by: count).initialize(repeating: element, count: count) }
 
-  func truncate(to count: Int) { header.pointee.count = count }
+  func truncate(to count: Int) {
+    assert(count >= 0 && count <= self.count)
+    header.pointee.count = count
+  }
+
   func removeAll() { truncate(to: 0) }
 
   @inline(never)

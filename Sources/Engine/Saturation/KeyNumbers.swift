@@ -21,7 +21,10 @@ struct KeyNumbers {
   var count: Int { keys.count / width }
   var byteCount: Int { keys.byteCount + slots.byteCount }
 
-  subscript(number: Int) -> UnsafePointer<UInt64> { UnsafePointer(keys.base + number &* width) }
+  subscript(number: Int) -> UnsafePointer<UInt64> {
+    assert(number >= 0 && (number + 1) * width <= keys.count)
+    return UnsafePointer(keys.base + number &* width)
+  }
 
   func number(of key: UnsafePointer<UInt64>) -> Int? {
     let number = Int(slots[position(of: key)])

@@ -64,7 +64,11 @@ struct LocalGraph {
   var edgeCount: Int { edges.count }
   var byteCount: Int { cores.byteCount + localKeys.byteCount + localsOfCores.byteCount + edges.byteCount }
 
-  func local(of receiver: Int, in core: Int) -> Int { Int(localsOfCores[core &* receiverCount &+ receiver]) }
+  func local(of receiver: Int, in core: Int) -> Int {
+    assert(receiver >= 0 && receiver < receiverCount)
+    return Int(localsOfCores[core &* receiverCount &+ receiver])
+  }
+
   func receiver(of local: Int) -> Int { Int(localKeys[local][0]) }
   func edge(_ index: Int) -> Edge { UnsafeRawPointer(edges[index]).load(as: Edge.self) }
   func unpack(_ core: Int, into state: UnsafeMutablePointer<UInt64>) { coreProjection.unpack(cores[core], into: state) }

@@ -50,6 +50,7 @@ struct MessageClasses {
   /// Whether each message of the smaller set is dead, or has an equivalent in the larger set.
   @inline(never)
   func set(_ larger: MessageSet, covers smaller: MessageSet, in core: Int) -> Bool {
+    assert(larger.width == smaller.width)
     for word in 0..<smaller.width {
       for bit in (smaller.words[word] & ~larger.words[word]).bits {
         let isMissing = forEachEquivalent(of: 64 &* word &+ bit, in: core) { !larger.contains($0) }

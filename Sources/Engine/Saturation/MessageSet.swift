@@ -5,15 +5,36 @@ struct MessageSet {
 
   var count: Int { (0..<width).reduce(0) { $0 &+ words[$1].nonzeroBitCount } }
 
-  func contains(_ message: Int) -> Bool { words[message &>> 6] &>> UInt64(message & 63) & 1 == 1 }
-  func insert(_ message: Int) { words[message &>> 6] |= 1 &<< UInt64(message & 63) }
+  func contains(_ message: Int) -> Bool {
+    assert(message >= 0 && message < 64 * width)
+    return words[message &>> 6] &>> UInt64(message & 63) & 1 == 1
+  }
+
+  func insert(_ message: Int) {
+    assert(message >= 0 && message < 64 * width)
+    words[message &>> 6] |= 1 &<< UInt64(message & 63)
+  }
+
   func removeAll() { words.update(repeating: 0, count: width) }
-  func assign(_ other: MessageSet) { words.update(from: other.words, count: width) }
-  func formUnion(_ other: MessageSet) { for word in 0..<width { words[word] |= other.words[word] } }
-  func formIntersection(_ other: MessageSet) { for word in 0..<width { words[word] &= other.words[word] } }
+
+  func assign(_ other: MessageSet) {
+    assert(other.width == width)
+    words.update(from: other.words, count: width)
+  }
+
+  func formUnion(_ other: MessageSet) {
+    assert(other.width == width)
+    for word in 0..<width { words[word] |= other.words[word] }
+  }
+
+  func formIntersection(_ other: MessageSet) {
+    assert(other.width == width)
+    for word in 0..<width { words[word] &= other.words[word] }
+  }
 
   /// The smallest message that is in this set, but not in the other.
   func first(notIn other: MessageSet) -> Int? {
+    assert(other.width == width)
     for word in 0..<width {
       let difference = words[word] & ~other.words[word]
       if difference != 0 { return 64 &* word &+ difference.trailingZeroBitCount }
@@ -35,7 +56,10 @@ struct MessageSets {
   var width: Int { table.count &>> 6 &+ 1 }
   var byteCount: Int { words.byteCount }
 
-  subscript(index: Int) -> MessageSet { MessageSet(words: words.base + index &* width, width: width) }
+  subscript(index: Int) -> MessageSet {
+    assert(index >= 0 && (index + 1) * width <= words.count)
+    return MessageSet(words: words.base + index &* width, width: width)
+  }
 
   /// Appends empty sets until the list has `count` sets.
   func extend(to count: Int) { words.append(repeating: 0, count: count &* width &- words.count) }

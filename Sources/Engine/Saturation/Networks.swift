@@ -74,7 +74,8 @@ package struct Networks {
   }
 
   func address(ofMessage index: Int, of network: Int, in state: UnsafeRawPointer) -> UnsafeRawPointer {
-    state + (sites[network].elements &+ index &* sites[network].messageStride)
+    assert(index >= 0 && index < sites[network].capacity)
+    return state + (sites[network].elements &+ index &* sites[network].messageStride)
   }
 
   @inline(never)

@@ -52,7 +52,10 @@ struct OtherMessages {
     combinations.pointee = 0
   }
 
-  func subject(of query: Int) -> UnsafePointer<UInt64> { UnsafePointer(subjects.base + query &* networks.recordWords) }
+  func subject(of query: Int) -> UnsafePointer<UInt64> {
+    assert(query >= 0 && query < queries.count)
+    return UnsafePointer(subjects.base + query &* networks.recordWords)
+  }
 
   /// Moves on to the next combination of answers, and returns false if there is none.
   func advance() -> Bool {

@@ -64,6 +64,7 @@ extension SaturatedSearch {
   @_optimize(none)
   package func steps(from core: [UInt64], receiving message: [UInt64]?) -> [CoreStep]? {
     let runner = workers[0].runner
+    assert(core.count <= networks.stateWords)
     runner.core.update(from: core, count: core.count)
     runner.begin()
     let error = runner.guarded(isTrial: true) {

@@ -109,7 +109,12 @@ struct StepRunner {
   func target(of step: Int) -> UnsafeMutablePointer<UInt64> {
     steps[step].changesCore ? targets.base + step &* networks.stateWords : core
   }
-  func record(_ index: Int) -> UnsafePointer<UInt64> { UnsafePointer(records.base + index &* networks.recordWords) }
+
+  func record(_ index: Int) -> UnsafePointer<UInt64> {
+    // For a step that sends nothing, the index can be one past the last record.
+    assert(index >= 0 && index * networks.recordWords <= records.count)
+    return UnsafePointer(records.base + index &* networks.recordWords)
+  }
 
   func removeSteps(from first: Int = 0) {
     steps.truncate(to: first)

@@ -33,19 +33,25 @@ struct Automorphisms {
 
   /// Starts a level, with no identities known to be interchangeable.
   func begin(level: Int) {
+    assert(level >= 0 && level <= identityCount)
     let parents = parents + level &* identityCount
     for identity in 0..<identityCount { parents[identity] = UInt8(truncatingIfNeeded: identity) }
   }
 
   /// Records the identity that is singled out at a level.
-  func choose(_ identity: Int, level: Int) { path[level] = UInt8(truncatingIfNeeded: identity) }
+  func choose(_ identity: Int, level: Int) {
+    assert(level >= 0 && level <= identityCount)
+    path[level] = UInt8(truncatingIfNeeded: identity)
+  }
 
   func areAlike(_ first: Int, _ second: Int, level: Int) -> Bool {
+    assert(level >= 0 && level <= identityCount)
     let parents = parents + level &* identityCount
     return root(first, parents) == root(second, parents)
   }
 
   private func root(_ identity: Int, _ parents: UnsafeMutablePointer<UInt8>) -> Int {
+    assert(identity >= 0 && identity < identityCount)
     var identity = identity
     while Int(parents[identity]) != identity { identity = Int(parents[identity]) }
     return identity
@@ -61,6 +67,7 @@ struct Automorphisms {
   ///
   /// - Returns: The level at which the search should continue.
   func note(_ images: UnsafePointer<UInt8>, level: Int) -> Int {
+    assert(level >= 0 && level <= identityCount)
     for identity in 0..<identityCount {
       inverse[Int(base[identity]) &+ Int(images[identity])] = UInt8(truncatingIfNeeded: identity)
     }

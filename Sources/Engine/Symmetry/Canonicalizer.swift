@@ -255,6 +255,7 @@ package struct Canonicalizer {
   ///
   /// - Returns: Whether they are in that order already.
   private func sort(_ kind: Kind, _ state: UnsafePointer<UInt64>) -> Bool {
+    assert(kind.count <= 64 && kind.base + kind.count <= permuter.identityCount)
     let count = kind.count
     let base = kind.base
 
@@ -340,6 +341,7 @@ package struct Canonicalizer {
   }
 
   private func isExchangeable(_ first: Int, _ second: Int, _ base: Int, _ state: UnsafePointer<UInt64>) -> Bool {
+    assert(first < permuter.identityCount && second < permuter.identityCount)
     resetImages()
     permuter.images[first] = UInt8(truncatingIfNeeded: second &- base)
     permuter.images[second] = UInt8(truncatingIfNeeded: first &- base)

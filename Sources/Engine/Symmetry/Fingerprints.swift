@@ -76,6 +76,7 @@ struct Fingerprints {
 
   /// Takes the fingerprints of packed states.
   func take(of states: UnsafePointer<UInt64>, count: Int) {
+    assert(count >= 0 && count <= Self.capacity)
     for identity in 0..<bases.count {
       ce_pack(
         fields.baseAddress?.advanced(by: identity &* width), states, width, all + identity &* Self.capacity, 1, count,
@@ -92,6 +93,7 @@ struct Fingerprints {
   /// Whether a state's identities are already sorted by fingerprint, with no ties.
   @inline(__always)
   func isSorted(_ state: Int) -> Bool {
+    assert(state >= 0 && state < Self.capacity)
     var inversions = 0
     for identity in 1..<bases.count where bases[identity] < identity {
       inversions |= ce_one_if(all[(identity &- 1) &* Self.capacity &+ state] >= all[identity &* Self.capacity &+ state])
@@ -106,6 +108,7 @@ struct Fingerprints {
   /// of smaller fingerprints.
   @inline(__always)
   func ranking(_ state: Int) -> Int {
+    assert(state >= 0 && state < Self.capacity)
     var ranking = 0
     var kind = all + state
     for count in counts {
@@ -134,6 +137,7 @@ struct Fingerprints {
   /// Sorts the identities of a state, and returns whether ties allow at most `limit` sorted orders.
   @inline(__always)
   func sort(_ state: Int, mostOrders limit: Int) -> Bool {
+    assert(state >= 0 && state < Self.capacity)
     var orders = 1
     for identity in 0..<bases.count {
       let fingerprint = all[identity &* Self.capacity &+ state]

@@ -59,6 +59,7 @@ struct Permuter {
   /// The image of a state after swapping two identities of the kind that begins at `base`. `images` must be the
   /// identity permutation.
   func exchanging(_ first: Int, _ second: Int, base: Int, in state: [UInt64]) -> [UInt64] {
+    assert(base + max(first, second) < identityCount)
     images[base + first] = UInt8(second)
     images[base + second] = UInt8(first)
     defer {
@@ -72,6 +73,7 @@ struct Permuter {
 
   /// Runs one operation for a table whose permutation is in `images`.
   func run(_ index: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer, forTable number: Int) {
+    assert(index >= 0 && index < programCount)
     let operation = program + index
     let next = Int(operation.pointee.end)
     let size = Int(operation.pointee.size)

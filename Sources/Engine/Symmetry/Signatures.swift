@@ -48,14 +48,21 @@ struct Signatures {
     }
   }
 
-  func identity(at position: Int, level: Int) -> Int { Int(order[level &* identityCount &+ position]) }
+  func identity(at position: Int, level: Int) -> Int {
+    assert(position >= 0 && position < identityCount)
+    assert(level >= 0 && level <= identityCount)
+    return Int(order[level &* identityCount &+ position])
+  }
 
   func areAlike(_ first: Int, _ second: Int, level: Int) -> Bool {
-    colours[level &* identityCount &+ first] == colours[level &* identityCount &+ second]
+    assert(first < identityCount && second < identityCount)
+    assert(level >= 0 && level <= identityCount)
+    return colours[level &* identityCount &+ first] == colours[level &* identityCount &+ second]
   }
 
   /// Whether all identities of each kind have different colours.
   func isDiscrete(level: Int) -> Bool {
+    assert(level >= 0 && level <= identityCount)
     let colours = colours + level &* identityCount
     let order = order + level &* identityCount
     for kind in 0..<kindCount where isActive[kind] {
@@ -69,6 +76,7 @@ struct Signatures {
   /// The first colour class whose members are not all interchangeable, given by its kind and its positions in the
   /// order.
   func ambiguousClass(level: Int, _ group: UnsafeMutablePointer<UInt8>) -> (kind: Int, positions: Range<Int>)? {
+    assert(level >= 0 && level <= identityCount)
     let colours = colours + level &* identityCount
     let order = order + level &* identityCount
     for kind in 0..<kindCount where isActive[kind] {
@@ -97,6 +105,8 @@ struct Signatures {
 
   /// Creates the next level as a copy of this one in which one identity has a new colour.
   func setApart(_ identity: Int, from level: Int) {
+    assert(identity >= 0 && identity < identityCount)
+    assert(level >= 0 && level < identityCount)
     let old = colours + level &* identityCount
     let new = colours + (level &+ 1) &* identityCount
     new.update(from: old, count: identityCount)
@@ -118,6 +128,7 @@ struct Signatures {
   /// - Parameter isShallow: Whether to skip lists, and identities within the values of maps. That is cheap, and often
   ///   enough.
   func refineOnce(_ state: UnsafePointer<UInt64>, level: Int, isShallow: Bool) {
+    assert(level >= 0 && level <= identityCount)
     for k in 0..<identityCount { sums[k] = 0 }
     let colours = colours + level &* identityCount
     let walk = SignatureWalk(

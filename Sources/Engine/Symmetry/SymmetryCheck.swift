@@ -157,6 +157,7 @@ package final class SymmetryCheck {
   }
 
   private func setPermutation(_ index: Int, to exchanges: [Exchange]) {
+    assert(index >= 0 && index <= generatorCount)
     let images = UnsafeMutableBufferPointer(
       start: permutations + index * symmetry.identityCount, count: symmetry.identityCount)
     images.baseAddress?.update(from: permuter.images, count: images.count)

@@ -153,6 +153,7 @@ final class PartNumbers {
   /// Writes the value with the given number into one part of a state. Needs no lock.
   @inline(__always)
   func write(_ number: Int, of part: Int, to state: UnsafeMutablePointer<UInt64>) {
+    assert(part >= 0 && part < partCount)
     values[part].write(number, to: state)
   }
 
@@ -184,6 +185,7 @@ final class PartNumbers {
 
   /// The number of a part's value in a state, or nil if the value is new and cannot be numbered.
   func number(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
+    assert(part >= 0 && part < partCount)
     if let number = values[part].number(in: state), number < values[part].publishedCount { return number }
     return orbits[part].locked {
       guard let number = findOrAdd(of: part, in: state) else { return nil }
@@ -205,11 +207,14 @@ final class PartNumbers {
   /// The bits that a numbered value adds to the key of each projection.
   @inline(__always)
   func keys(of number: Int, of part: Int) -> UnsafePointer<UInt64> {
-    UnsafePointer(parts[part].projections + number &* projectionCount)
+    assert(part >= 0 && part < partCount)
+    return UnsafePointer(parts[part].projections + number &* projectionCount)
   }
 
   /// The bits that a part of a state adds to the key of a projection.
   func key(of projection: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
+    assert(projection >= 0 && projection < projectionCount)
+    assert(part >= 0 && part < partCount)
     let share = shares + (projection &* partCount &+ part)
     guard share.pointee != nil else { return 0 }
     guard let number = share.pointee!.values.number(in: state) else {
@@ -351,6 +356,7 @@ final class PartNumbers {
 
   /// Sets the byte groups (`Partition.Atom`) that a projection consists of, and recomputes its keys.
   func define(projection: Int, atoms: Set<Int>, keyBits: Int) throws(OutOfMemory) {
+    assert(projection >= 0 && projection < projectionCount)
     freeBits[projection] = 0..<min(keyBits, thresholds.projectionBits)
     wideProjections.bitwiseAnd(~(1 << projection), ordering: .relaxed)
 

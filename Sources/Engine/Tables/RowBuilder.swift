@@ -60,6 +60,8 @@ struct RowBuilder {
   mutating func discard() { isUnfit = true }
 
   mutating func add(_ instances: Instances, toEdge dimension: Int) {
+    assert(dimension >= 0 && dimension < Int(CE_MOST_DIMENSIONS))
+
     // A path in the decision tree must not branch on the same dimension twice, or a lookup would never end.
     guard deferredCount < Self.capacity, known &>> dimension.word & 1 == 0 else { return isUnfit = true }
     deferred[deferredCount] = (instances, dimension)
@@ -88,6 +90,7 @@ struct RowBuilder {
       outcome.questionCount &+= 1
     }
 
+    assert(next <= Self.mostWords)
     outcomes[outcomeWords] = unsafeBitCast(outcome, to: UInt64.self)
     outcomeWords = next
     header.outcomeCount &+= 1
@@ -165,6 +168,7 @@ struct RowBuilder {
       for k in 0..<deferredCount where deferred[k].dimension == dimension { list.append(deferred[k].instances) }
       next &+= list.wordCount
     }
+    assert(next <= Self.mostWords + 2 * Self.capacity)
     return next
   }
 

@@ -164,8 +164,10 @@ struct RowFiller {
 
   private mutating func performTask(_ tables: TransitionTables) -> UInt64 {
     if case .evaluateDirectly(let step) = task {
+      assert(step >= 0 && step < descent.pointee.stepCount)
       restore(descent.pointee.successors[step], tables.numbers)
     } else {
+      assert(source >= 0 && source < Int(CE_DESCENT_SOURCES))
       restore(descent.pointee.sources[source], tables.numbers)
     }
     tracer.load(state)
@@ -304,6 +306,7 @@ struct RowFiller {
   /// Runs action instances. Those that depend only on the `known` dimensions become outcomes of the row, and the others
   /// are deferred to child rows.
   private mutating func run(_ instances: Instances, _ known: UInt64, _ tables: TransitionTables) -> Bool {
+    assert(instances.action < tables.code.actions.count)
     let action = instances.action
     let limit = instances.isOpen ? Int.max : instances.first &+ 1
     var first = instances.first

@@ -49,7 +49,10 @@ struct InstanceList: RandomAccessCollection {
   var endIndex: Int { Int(words[1]) }
   var wordCount: Int { 2 &+ endIndex }
 
-  subscript(index: Int) -> Instances { Instances(word: words[2 &+ index]) }
+  subscript(index: Int) -> Instances {
+    assert(index >= 0 && index < endIndex)
+    return Instances(word: words[2 &+ index])
+  }
 
   func begin(known: UInt64) {
     words[0] = known
@@ -70,9 +73,14 @@ struct RowPattern {
   private var edges: UnsafeMutableRawPointer { words + MemoryLayout<ce_pattern>.size }
   var outcomes: UnsafeMutableRawPointer { edges + 8 &* edgeCount }
 
+  private func address(ofEdge number: Int) -> UnsafeMutableRawPointer {
+    assert(number >= 0 && number < edgeCount)
+    return edges + 8 &* number
+  }
+
   subscript(edge number: Int) -> ce_edge {
-    get { (edges + 8 &* number).load(as: ce_edge.self) }
-    nonmutating set { (edges + 8 &* number).storeBytes(of: newValue, as: ce_edge.self) }
+    get { address(ofEdge: number).load(as: ce_edge.self) }
+    nonmutating set { address(ofEdge: number).storeBytes(of: newValue, as: ce_edge.self) }
   }
 
   func visit(outcome take: (ce_outcome) -> Void, question ask: (ce_question) -> Void) {
@@ -126,8 +134,16 @@ extension ce_descent {
   package func outcome(at offset: UInt32) -> ce_outcome {
     UnsafeRawPointer(tables.pointee.rows + Int(offset)).load(as: ce_outcome.self)
   }
-  func source(ofStep step: Int) -> Int { Int(steps[step] >> 16) }
-  func action(ofStep step: Int) -> Int { Int(steps[step] & 0xFFFF) }
+
+  func source(ofStep step: Int) -> Int {
+    assert(step >= 0 && step < stepCount)
+    return Int(steps[step] >> 16)
+  }
+
+  func action(ofStep step: Int) -> Int {
+    assert(step >= 0 && step < stepCount)
+    return Int(steps[step] & 0xFFFF)
+  }
 }
 
 extension ce_question {

@@ -156,6 +156,7 @@ package final class TableWorker {
   /// Loads numbered states of one word each as the sources of the next cache lookup. Returns the bitwise OR of the
   /// states.
   package func load(_ states: UnsafePointer<UInt64>, count: Int) -> UInt64 {
+    assert(count >= 0 && count <= Int(CE_DESCENT_SOURCES))
     descent.pointee.sourceCount = count
     let sources = descent.pointee.sources!
     for k in 0..<count { sources[k] = ce_numbers(low: states[k], high: 0) }

@@ -100,6 +100,7 @@ struct Tracer {
   /// Taints all bytes outside the given dimensions.
   mutating func know(_ dimensions: UInt64) {
     guard dimensions != known else { return }
+    assert(atoms.count <= 8 * words && 16 * words <= Int(CE_TRACED_BYTES))
     let entry = recent + slot(hash: hash(dimensions), of: Self.recentCount) &* (words &+ 1)
     let bytes = UnsafeMutableRawPointer(entry + 1).assumingMemoryBound(to: UInt8.self)
     if entry.pointee != dimensions {

@@ -92,6 +92,8 @@ struct ValueTable {
   /// Writes a numbered value into the selected bits of a state, and leaves the other bits unchanged.
   @inline(__always)
   func write(_ number: Int, to state: UnsafeMutablePointer<UInt64>) {
+    // Check against the reserved memory, because another thread may be changing `count`.
+    assert(number >= 0 && 8 * (number + 1) * words.count <= memory.byteCount)
     let value = values + number &* words.count
     for k in 0..<words.count { state[words[k].index] = state[words[k].index] & ~words[k].mask | value[k] }
   }

@@ -28,6 +28,7 @@ struct StepMatch {
   func begin() { canonicalize(0, 2) }
 
   private func canonicalize(_ first: Int, _ count: Int) {
+    assert(count >= 0 && first + count <= 2 + room)
     packing.clearUnusedPayloads(states + first * packing.stateWords, count: count)
     packing.clearPadding(states + first * packing.stateWords, count: count)
   }

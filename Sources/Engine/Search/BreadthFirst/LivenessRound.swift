@@ -202,6 +202,7 @@ final class LivenessRound<Store: NumberedStore> {
   }
 
   private func shouldGiveUp(_ worker: Int, _ used: Int) -> Bool {
+    assert(worker >= 0 && worker < search.pool.count)
     ce_store(bytes + worker, UInt64(used))
     return search.livenessPause(ownBytes, reports: worker == 0)
   }

@@ -46,6 +46,7 @@ final class BitChanges {
   ///
   /// - Parameter omitted: Marks successors that the constraint excludes.
   func note(_ block: SuccessorBlock, count: Int, omitted: UnsafePointer<Bool>?) {
+    assert(count >= 0 && count <= block.capacity)
     for word in 0..<width {
       var (set, cleared) = words[word]
       for k in 0..<count {

@@ -65,6 +65,7 @@ final class Expander<Store: StateStore> {
 
   /// Loads up to `sourceLimit` consecutive frontier entries as the source states of a new block.
   func begin(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
+    assert(count >= 0 && count <= SuccessorBlock.sourceLimit)
     let probe = probe.pointee
     if !probe.loadTogether(entries, count: count, into: block) {
       for k in 0..<count {

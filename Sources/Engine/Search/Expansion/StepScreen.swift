@@ -28,12 +28,16 @@ struct StepScreen: WorkerFeature {
     passes.deallocate()
   }
 
-  func forgetSources(_ count: Int) { passes.initialize(repeating: nil, count: count) }
+  func forgetSources(_ count: Int) {
+    assert(count >= 0 && count <= SuccessorBlock.sourceLimit)
+    passes.initialize(repeating: nil, count: count)
+  }
 
   /// Whether all step properties are known to hold for the successors in the block.
   func passesGatheredSteps() -> Bool {
     UnsafeBufferPointer(start: block.runs, count: workerState.pointee.runCount).allSatisfy { run in
       guard run.action >= 0 else { return true }
+      assert(run.source >= 0 && run.source < SuccessorBlock.sourceLimit)
       if let known = passes[run.source] { return known }
       var failures: UInt64 = 0
       steps.forEach(of: block.sources + run.source * workspace.packing.stateWords) { failures |= $2 }

@@ -32,6 +32,8 @@ final class TabledExpansion: WorkerFeature {
   }
 
   func startBlock(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int, _ expander: Expander<some StateStore>) {
+    assert(count >= 0 && count <= Int(CE_DESCENT_SOURCES))
+
     // The self-checks must see the same sample as they would without the transition cache.
     if samples.determinism.wantsNext(depth: depth) || samples.samplesSymmetryOften || samples.wantsAllCanonical {
       expander.begin(entries, count: count, depth: depth)

@@ -190,6 +190,7 @@ package final class FairnessConditions {
   /// The fairness condition that an instance belongs to, or -1 if there is none.
   @inline(__always)
   package func condition(of action: Int, _ ordinal: Int, in state: UnsafeRawPointer) -> Int {
+    assert(action >= 0 && action < lookupCount)
     let lookup = lookups + action
     if let isFair = lookup.pointee.isFair, !isFair(state, ordinal) { return -1 }
     switch lookup.pointee.kind {

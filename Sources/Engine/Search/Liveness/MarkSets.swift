@@ -115,6 +115,7 @@ final class MarkSets {
   func enable(_ condition: Int) {
     if condition >= known { learnMore() }
     let bit = acceptanceCount &+ condition
+    assert(bit >= 0 && bit < 64 * width)
     let word = enabled + (acceptanceCount &+ condition) / 64
     let mask = 1 &<< UInt64(truncatingIfNeeded: bit & 63) as UInt64
     if word.pointee & mask != 0 { return }
@@ -132,6 +133,7 @@ final class MarkSets {
 
   /// Whether the given set, which must be that of a single state, has exactly the currently enabled conditions.
   private func isState(_ set: UInt32) -> Bool {
+    assert(Int(set) < count)
     let always = words + (Int(set) * 3 + 1) * width
     for word in 0..<width where always[word] != enabled[word] & active[word] { return false }
     return true
@@ -149,9 +151,19 @@ final class MarkSets {
   }
 
   @inline(__always)
-  private func set(_ bit: Int, in part: UnsafeMutablePointer<UInt64>) { part[bit &>> 6] |= 1 &<< UInt64(bit & 63) }
+  private func set(_ bit: Int, in part: UnsafeMutablePointer<UInt64>) {
+    assert(bit >= 0 && bit < 64 * width)
+    part[bit &>> 6] |= 1 &<< UInt64(bit & 63)
+  }
 
   // MARK: Queries
+
+  /// The address of a set's three parts. It is valid until the storage grows or sets are discarded.
+  @inline(__always)
+  private func address(of set: UInt32) -> UnsafeMutablePointer<UInt64> {
+    assert(Int(set) < count)
+    return words + Int(set) * 3 * width
+  }
 
   /// The combined set of two parts of a cycle.
   @inline(__always)
@@ -167,8 +179,8 @@ final class MarkSets {
 
   @inline(never)
   private func makeUnion(_ a: UInt32, _ b: UInt32) -> UInt32 {
-    let left = words + Int(a) * 3 * width
-    let right = words + Int(b) * 3 * width
+    let left = address(of: a)
+    let right = address(of: b)
     for word in 0..<width {
       scratch[word] = left[word] | right[word]
       scratch[width + word] = left[width + word] & right[width + word]
@@ -194,33 +206,33 @@ final class MarkSets {
 
   /// Whether a cycle with this set is fair and accepting.
   func isFair(_ set: UInt32) -> Bool {
-    let set = words + Int(set) * 3 * width
+    let set = address(of: set)
     return (0..<width).allSatisfy { (set[width + $0] | set[2 * width + $0]) & ~set[$0] == 0 }
   }
 
   /// Whether this mark set rules out any fair and accepting cycle in its component. That is so if the component misses
   /// an acceptance mark, or never takes a condition that is enabled throughout.
   func excludesFairCycles(_ set: UInt32) -> Bool {
-    let set = words + Int(set) * 3 * width
+    let set = address(of: set)
     return (0..<width).contains { set[width + $0] & ~set[$0] != 0 }
   }
 
   /// The strong conditions of a set that are enabled somewhere and never taken.
   func unfair(_ set: UInt32) -> [UInt64] {
-    let set = words + Int(set) * 3 * width
+    let set = address(of: set)
     return (0..<width).map { set[2 * width + $0] & ~set[$0] }
   }
 
   /// Whether any of the given conditions is enabled in every state of a set.
   func isEnabled(_ set: UInt32, anyOf conditions: [UInt64]) -> Bool {
-    let set = words + Int(set) * 3 * width
+    let set = address(of: set)
     return (0..<min(width, conditions.count)).contains { set[width + $0] & conditions[$0] != 0 }
   }
 
   /// Whether a set has no condition that is enabled throughout. For a single state, that means that a behaviour may
   /// stop there.
   func hasNothingEnabled(_ set: UInt32) -> Bool {
-    let set = words + Int(set) * 3 * width
+    let set = address(of: set)
     return (0..<width).allSatisfy { word in
       set[width + word] & ~acceptance(word) == 0
     }
@@ -236,8 +248,8 @@ final class MarkSets {
   /// The number of marks that a loop still needs to become fair and accepting. `whole` is the mark set of its
   /// component.
   func lacking(_ set: UInt32, of whole: UInt32) -> Int {
-    let set = words + Int(set) * 3 * width
-    let whole = words + Int(whole) * 3 * width
+    let set = address(of: set)
+    let whole = address(of: whole)
     return (0..<width).reduce(0) { count, word in
       let wanted = set[width + word] | whole[2 * width + word]
       return count + (wanted & ~set[word]).nonzeroBitCount

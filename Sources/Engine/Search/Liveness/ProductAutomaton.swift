@@ -116,7 +116,8 @@ final class ProductAutomaton {
   /// Whether these state atoms allow any transition from a range of automaton states.
   @inline(__always)
   func admitsAny(from states: Range<Int>, ofState letter: UInt64) -> Bool {
-    (starts[states.lowerBound]..<starts[states.upperBound]).contains { admits(transitions[$0], ofState: letter) }
+    assert(states.lowerBound >= 0 && states.upperBound <= stateCount)
+    return (starts[states.lowerBound]..<starts[states.upperBound]).contains { admits(transitions[$0], ofState: letter) }
   }
 
   /// Whether a behaviour that stops with these atoms true is accepted from any automaton state.

@@ -339,6 +339,7 @@ final class ProductSearch<Store: NumberedStore> {
   /// Fills `admitted` with the transitions that the current state's atoms allow, and returns their number.
   @inline(__always)
   private func admit(from automatonState: Int) -> Int {
+    assert(automatonState >= 0 && automatonState < automaton.stateCount)
     let letter = automaton.letter(expansion.source)
     var count = 0
     for index in automaton.starts[automatonState]..<automaton.starts[automatonState &+ 1] {

@@ -46,7 +46,9 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
 
   /// The node for an orbit and an automaton state, or -1 if there is none.
   func node(orbit: Int, automatonState: Int) -> Int {
-    Int(numbers[numbering.index(automatonState: automatonState, state: orbit)]) - 1
+    assert(orbit >= 0 && orbit < numbering.stateLimit)
+    assert(automatonState >= 0 && automatonState <= waiting)
+    return Int(numbers[numbering.index(automatonState: automatonState, state: orbit)]) - 1
   }
 
   private var waiting: Int { automaton.stateCount }
@@ -106,6 +108,8 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   @discardableResult
   private func discover(_ orbit: Int, in state: Int, from parent: Int) -> Int? {
     guard orbit >= 0 else { return nil }
+    assert(orbit < numbering.stateLimit)
+    assert(state >= 0 && state <= waiting)
     let place = numbering.index(automatonState: state, state: orbit)
     if numbers[place] == 0 {
       places.append(UInt32(place))

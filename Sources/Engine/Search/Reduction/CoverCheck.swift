@@ -60,6 +60,7 @@ final class CoverCheck {
   }
 
   private func add(option kind: Int, _ bytes: UnsafePointer<UInt8>, size: Int, to key: inout CoverIndex.Key) {
+    assert(size >= 0 && 2 + size <= 8 * index.optionWords)
     let option = options + key.optionCount * index.optionWords
     option.update(repeating: 0, count: index.optionWords)
     UnsafeMutableRawPointer(option).storeBytes(of: UInt16(kind), as: UInt16.self)

@@ -107,6 +107,7 @@ final class StepSelection: WorkerFeature {
   ///
   /// - Returns: False if the block has no room for all successors.
   private func select(_ source: Int) -> Bool {
+    assert(source >= 0 && source < SuccessorBlock.sourceLimit)
     let words = workspace.packing.stateWords
     let chooser = chooser
     let state = block.sources + source &* words
@@ -170,6 +171,8 @@ final class StepSelection: WorkerFeature {
 
   /// Notes which sources lead to the next level. The successors of the block were just looked up.
   func noteNextLevel(_ newCount: Int) {
+    assert(newCount >= 0 && newCount <= block.capacity)
+
     // Depth labels wrap around after `DepthLabel.exact`, so they identify the next level only up to that depth.
     if !workspace.isLossy && workerState.pointee.depth < DepthLabel.exact {
       for run in 0..<workerState.pointee.runCount where block.runs[run].deeper > 0 {

@@ -30,6 +30,7 @@ struct EvaluationSums {
         k = block.runs[run].end
         continue
       }
+      assert(block.runs[run].action < sumCount && block.runs[run].end <= block.capacity)
       let source = hash(block.packedSources + block.runs[run].source * width, width: width)
       while k < block.runs[run].end {
         let successor = hash(block.packed + k * width, width: width)

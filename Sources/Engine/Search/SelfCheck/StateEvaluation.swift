@@ -89,6 +89,7 @@ final class StateEvaluation {
   }
 
   private func evaluate(_ parts: Range<Int>, of state: [UInt64], found: ((UnsafePointer<UInt64>) -> Void)?) {
+    assert(parts.lowerBound >= 0 && parts.upperBound <= count)
     workerState.pointee.part = parts.lowerBound
     while workerState.pointee.part < parts.upperBound {
       do {

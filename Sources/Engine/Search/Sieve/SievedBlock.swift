@@ -42,6 +42,7 @@ struct SievedBlock {
   ///
   /// - Returns: False if the filter does not apply to one of the states.
   func sieve(_ packed: UnsafePointer<UInt64>, width: Int, count: Int) -> Bool {
+    assert(count >= 0 && count <= Sieve.capacity)
     for input in 0..<inputWords {
       let group = 1 &+ 64 &* input
       for source in 0..<Sieve.capacity {
@@ -80,6 +81,7 @@ struct SievedBlock {
   /// The next range of consecutive instances to run. The range is empty if there are no more.
   @inline(__always)
   func instances(of action: Int, in source: Int, from ordinal: Int) -> Range<Int> {
+    assert(source >= 0 && source < Sieve.capacity)
     let bits = word(of: source, in: actions[action].runs)
     let groups = actions[action].groupCount
     let first = Self.first(from: ordinal, wordCount: groups) { bits[$0 &* 64 &* CE_WIRE_WORDS] }
@@ -104,7 +106,8 @@ struct SievedBlock {
   // MARK: Skipped instances
 
   private func isSet(_ number: Int, for source: Int) -> Bool {
-    wire(number)[source >> 6] >> UInt64(source & 63) & 1 == 1
+    assert(source >= 0 && source < Sieve.capacity)
+    return wire(number)[source >> 6] >> UInt64(source & 63) & 1 == 1
   }
 
   func skipsAny(of action: Int, in source: Int) -> Bool { isSet(actions[action].skipsAny, for: source) }

@@ -68,6 +68,7 @@ final class CoverIndex {
     let isCovered = shard.records.withUnsafeBufferPointer { records in
       var start = latest
       while start != 0 {
+        assert(start + Record.core + coreWords <= records.count)
         let record = records.baseAddress! + start
         if record[Record.depth] < depth && covers(record, key) { return true }
         start = Int(record[Record.previous])

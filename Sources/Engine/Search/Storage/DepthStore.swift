@@ -139,10 +139,12 @@ struct DepthStore: StateStore {
   }
 
   private func depthWord(_ number: UInt64) -> UnsafeMutablePointer<UInt32> {
-    shared.pointee.depths.base.assumingMemoryBound(to: UInt32.self) + Int(number)
+    assert(Int(number) < count)
+    return shared.pointee.depths.base.assumingMemoryBound(to: UInt32.self) + Int(number)
   }
 
   func packed(_ number: UInt64) -> [UInt64] {
+    assert(Int(number) < count)
     let states = shared.pointee.states.base.assumingMemoryBound(to: UInt64.self)
     return Array(UnsafeBufferPointer(start: states + Int(number) * width, count: width))
   }
@@ -170,6 +172,7 @@ struct DepthProbe: StateProbe {
     _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
     memo: UnsafeMutablePointer<UInt32>
   ) {
+    assert(Int(frontierEntry[0]) < shared.pointee.count)
     let state = states + Int(frontierEntry[0]) &* width
     for k in 0..<width { packed[k] = state[k] }
   }
@@ -191,7 +194,8 @@ struct DepthProbe: StateProbe {
 
   /// Whether a stored state need not be explored again at the current depth.
   private func isSettled(_ number: Int) -> Bool {
-    !shared.pointee.reexplores || depths[number] & DepthStore.depthMask <= shared.pointee.currentDepth
+    assert(number >= 0 && number < shared.pointee.count)
+    return !shared.pointee.reexplores || depths[number] & DepthStore.depthMask <= shared.pointee.currentDepth
   }
 
   func find(key: UInt64, _ packed: UnsafePointer<UInt64>) -> UInt64 {

@@ -120,6 +120,7 @@ final class KeyConversion {
 
   /// Converts a range of indices. The slots of the table are numbered first, followed by the frontier entries.
   private func convert(_ range: Range<Int>, from old: CompactProbe, to new: CompactProbe, _ group: SuccessorBlock) {
+    assert(range.lowerBound >= 0 && range.upperBound <= slotCount + frontierEntryCount)
     let width = shape.width
     let table = table
     let slots = range.clamped(to: 0..<slotCount)

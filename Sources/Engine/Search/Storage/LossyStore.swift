@@ -44,7 +44,10 @@ struct LossRecords {
     log.deallocate()
   }
 
-  func tally(_ worker: Int) -> UnsafeMutablePointer<LossTally> { tallies + worker * Self.tallyStride }
+  func tally(_ worker: Int) -> UnsafeMutablePointer<LossTally> {
+    assert(worker >= 0 && worker < workers)
+    return tallies + worker * Self.tallyStride
+  }
 
   func entries(_ worker: Int) -> LossyEntries {
     LossyEntries(width: width, seed: seed, writer: log.writer(worker), tally: tally(worker))

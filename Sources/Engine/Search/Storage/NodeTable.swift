@@ -96,6 +96,7 @@ struct NodeTable {
 
   /// Gives back the unused part of a worker's claim.
   func settle(_ claimed: Int, worker: Int) {
+    assert(worker >= 0 && worker < workers)
     shared.pointee.claims.giveBack(claimed - cursors[worker].made)
     cursors[worker].made = 0
   }
@@ -163,6 +164,7 @@ struct NodeTable {
 
   /// Restores a value under its saved number.
   func restore(_ id: Int, _ value: UInt64) {
+    assert(id >= 0 && id < Int(Self.idMask))
     shared.pointee.values.base.assumingMemoryBound(to: UInt64.self)[id] = value
     shared.pointee.nextChunk = max(shared.pointee.nextChunk, UInt64(id / chunk + 1))
     // Count whole chunks, because their unused numbers also count towards the limit.
@@ -182,7 +184,10 @@ struct NodeTable {
 
     /// The value that has the given number.
     @inline(__always)
-    func value(_ id: UInt32) -> UInt64 { values[Int(id)] }
+    func value(_ id: UInt32) -> UInt64 {
+      assert(id <= NodeTable.idMask)
+      return values[Int(id)]
+    }
 
     @inline(__always)
     func prefetchValue(_ id: UInt64) { ce_prefetch(values + Int(truncatingIfNeeded: id)) }
@@ -256,6 +261,7 @@ struct NodeTable {
         cursor.pointee.end = cursor.pointee.next + chunk
       }
       let new = cursor.pointee.next
+      assert(new < Int(NodeTable.idMask))
       values[new] = value
 
       var index = index

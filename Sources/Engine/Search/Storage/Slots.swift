@@ -32,7 +32,10 @@ struct Slots {
   func prefetch(_ hash: UInt64) { ce_prefetch(base + home(hash)) }
 
   @inline(__always)
-  subscript(slot: Int) -> UInt64 { ce_load(base + slot) }
+  subscript(slot: Int) -> UInt64 {
+    assert(slot >= 0 && slot < count)
+    return ce_load(base + slot)
+  }
 
   /// The matching entry and its slot, or 0 and a free slot if there is no match.
   @inline(__always)

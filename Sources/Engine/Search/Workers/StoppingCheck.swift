@@ -24,10 +24,16 @@ struct StoppingCheck: WorkerFeature {
   }
 
   /// Resets the check for a new block. Skips the whole block if a hidden deadlock is already known at a smaller depth.
-  func beginBlock(sourceCount: Int) { leadsElsewhere.initialize(repeating: !seeksStalls, count: sourceCount) }
+  func beginBlock(sourceCount: Int) {
+    assert(sourceCount >= 0 && sourceCount <= SuccessorBlock.sourceLimit)
+    leadsElsewhere.initialize(repeating: !seeksStalls, count: sourceCount)
+  }
 
   /// Leaves out a source state whose successors the search does not generate.
-  func ignore(_ source: Int) { leadsElsewhere[source] = true }
+  func ignore(_ source: Int) {
+    assert(source >= 0 && source < SuccessorBlock.sourceLimit)
+    leadsElsewhere[source] = true
+  }
 
   /// Marks the source states that have a successor different from themselves. This takes about one comparison per
   /// source state.
@@ -58,11 +64,15 @@ struct StoppingCheck: WorkerFeature {
   /// Whether a source state may be a hidden deadlock, because all its successors are stored as that same state.
   /// `confirmStall` makes the exact check.
   @inline(__always)
-  func mayBeStall(_ source: Int) -> Bool { !leadsElsewhere[source] }
+  func mayBeStall(_ source: Int) -> Bool {
+    assert(source >= 0 && source < SuccessorBlock.sourceLimit)
+    return !leadsElsewhere[source]
+  }
 
   /// Records a source state as a hidden deadlock if no step changes it. The caller has checked that `mayStop` is false.
   @inline(never)
   func confirmStall(_ source: Int) {
+    assert(source >= 0 && source < SuccessorBlock.sourceLimit)
     let words = workspace.packing.stateWords
     let state = Array(UnsafeBufferPointer(start: block.sources + source * words, count: words))
     guard let action = unlessFailing({ firstEnabledAction(ifNothingChanges: state) }) else { return }

@@ -75,6 +75,7 @@ struct WorkerState {
   @inline(__always)
   mutating func keep(_ added: Int, of source: Int, in block: SuccessorBlock) {
     if added == 0 { return }
+    assert(added > 0 && count + added <= block.capacity && runCount < block.capacity)
     count &+= added
     block.runs[runCount] = SuccessorRun(end: count, source: source, action: action)
     runCount &+= 1
@@ -85,6 +86,7 @@ struct WorkerState {
   @inline(__always)
   mutating func finishSource(in block: SuccessorBlock) {
     if taken > 0 {
+      assert(source >= 0 && source < SuccessorBlock.sourceLimit)
       block.successorCounts[source] &+= weights[action]
       coverage[action].enabled &+= 1
       coverage[action].taken &+= taken

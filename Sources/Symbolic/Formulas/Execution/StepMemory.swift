@@ -33,6 +33,7 @@ package final class StepMemory {
 
   /// Copies in the source state, and empties the successor buffer.
   package func begin(from state: [UInt64]) {
+    assert(8 * state.count >= size)
     source.copyMemory(from: state, byteCount: size)
     buffer.initialize(to: SuccessorBuffer(next: successor, room: room, stride: size, ordinals: ordinals))
   }
@@ -45,6 +46,7 @@ package final class StepMemory {
 
   /// The words of a successor, exactly as the action's effect left them.
   func words(_ index: Int) -> [UInt64] {
+    assert(index >= 0 && index < room)
     let start = (successor + index * size).assumingMemoryBound(to: UInt64.self)
     return Array(UnsafeBufferPointer(start: start, count: size / 8))
   }

@@ -95,6 +95,7 @@ package final class ColumnEvaluation {
   ///
   /// - Parameter assignment: The value of each variable in this row's state, indexed by variable number.
   func set(_ assignment: [UInt64], row: Int) {
+    assert(row >= 0 && row < Self.height)
     for (number, column, width) in variables { store(assignment[number], column, width, row) }
   }
 

@@ -111,6 +111,7 @@ struct Comparison {
   }
 
   private func leads(_ columns: [UnsafePointer<UInt8>], _ row: Int, toSuccessor index: Int) -> Bool {
+    assert(index >= 0 && index < code.memory.room)
     let address = code.memory.successor + index * code.memory.size
     let isSame = columns.indices.allSatisfy { columns[$0][row] == address.load(fromByteOffset: $0, as: UInt8.self) }
     // Padding and unused payload bytes can have any value.

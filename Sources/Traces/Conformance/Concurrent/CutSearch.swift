@@ -295,6 +295,7 @@ package final class CutSearch {
 
     try events.noteFollowed(event)
     (scratch + stateWords).update(from: origin + stateWords, count: cutWords)
+    assert(event.process >= 0 && event.process < 2 * cutWords)
     UnsafeMutablePointer(mutating: cut(of: scratch))[event.process] += 1
 
     var fits = false
