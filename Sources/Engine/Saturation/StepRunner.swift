@@ -53,7 +53,7 @@ struct StepRunner {
   private let receivingActions: UnsafeMutableBufferPointer<UnsafeMutableBufferPointer<Action>>
   private let buffer: UnsafeMutablePointer<SuccessorBuffer>
   private let ordinals: UnsafeMutablePointer<UInt32>
-  private let blanks: Blanks
+  private let unusedBytes: Blanks
 
   /// The system has to outlive the runner, which does not retain its closures.
   @_optimize(none)
@@ -79,7 +79,7 @@ struct StepRunner {
     successors = memory.zeros(Self.batchSize * networks.stateWords)
     ordinals = memory.zeros(Self.batchSize)
     constraint = Closure(of: system.isWithinConstraint)
-    blanks = Blanks(system.layout)
+    unusedBytes = Blanks(system.layout)
   }
 
   func deallocate() {
@@ -223,7 +223,7 @@ struct StepRunner {
     if difference == 0 { return false }
 
     // The difference may be only in the unused payload bytes of an enum.
-    blanks.clear(state)
+    unusedBytes.clear(state)
     for word in 0..<networks.stateWords { target[word] = state[word] & networks.coreBits[word] }
     return !equal(target, core, width: networks.stateWords)
   }

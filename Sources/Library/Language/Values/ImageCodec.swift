@@ -34,7 +34,7 @@ package struct ImageCodec {
     let witnesses: ValueWitnesses
     let sites: UnsafeBufferPointer<Site>
     /// The type's padding and unused payload bytes, or nil if it has none.
-    let blanks: Blanks?
+    let unusedBytes: Blanks?
   }
 
   private let table: UnsafePointer<Table>
@@ -44,10 +44,10 @@ package struct ImageCodec {
   package var size: Int { table.pointee.size }
   var stride: Int { table.pointee.stride }
   var witnesses: ValueWitnesses { table.pointee.witnesses }
-  var blanks: Blanks? { table.pointee.blanks }
+  var unusedBytes: Blanks? { table.pointee.unusedBytes }
   var hasPooledFields: Bool { !table.pointee.sites.isEmpty }
   /// Whether the type needs no encoding or clearing, so that an array of its values can be copied as bytes.
-  var isVerbatim: Bool { !hasPooledFields && blanks == nil && size == stride }
+  var isVerbatim: Bool { !hasPooledFields && unusedBytes == nil && size == stride }
 
   init(at address: UnsafeRawPointer) { table = address.assumingMemoryBound(to: Table.self) }
 
@@ -75,10 +75,10 @@ package struct ImageCodec {
     }
     visit(layout, at: 0, slot: nil)
 
-    let blanks = Blanks(layout)
+    let unusedBytes = Blanks(layout)
     let made = Table(
       type: type, size: layout.size, stride: layout.stride, witnesses: ValueWitnesses(of: type),
-      sites: .init(lasting: sites), blanks: blanks.isEmpty ? nil : blanks)
+      sites: .init(lasting: sites), unusedBytes: unusedBytes.isEmpty ? nil : unusedBytes)
     table = UnsafePointer(UnsafeMutablePointer.copying([made]))
   }
 
@@ -192,7 +192,7 @@ package struct ImageCodec {
   /// Encodes a value into `size` bytes. Two values get the same bytes if and only if they have the same content.
   func writeCanonicalImage(of value: UnsafeRawPointer, to image: UnsafeMutableRawPointer, _ cache: ValueCache) {
     writeImage(of: value, to: image, cache)
-    blanks?.clearAll(image)
+    unusedBytes?.clearAll(image)
   }
 
   /// The canonical image of a value. Two values have the same image if and only if they have the same content.

@@ -11,7 +11,7 @@ package struct GhostSteps {
     /// The byte range of each copy of the field. The last byte is a marker, which is non-zero if the ghost is erased.
     var sites: [Range<Int>]
     /// For each copy of the ghost field, the bytes that it holds while it is erased, excluding the marker byte.
-    var blanks: [[Term]]
+    var erasedValues: [[Term]]
     var mark: UInt64
     var isErased: Term
   }
@@ -29,14 +29,14 @@ package struct GhostSteps {
       let copies = sites.filter { $0.field == field }
       return Ghost(
         sites: copies.map { $0.offset..<$0.offset + $0.layout.size },
-        blanks: copies.map { Self.blank(of: $0.layout, named: "\(field) at \($0.offset)", formulas.terms) },
+        erasedValues: copies.map { Self.erasedValue(of: $0.layout, named: "\(field) at \($0.offset)", formulas.terms) },
         mark: UInt64(index + 1), isErased: formulas.terms.variable("\(field) is erased", width: 1, 0...1))
     }
   }
 
   /// An erased container is empty, as in a search. An erased number can have any value, because no single value suits
   /// both a step that counts up and one that counts down.
-  private static func blank(of ghost: Layout, named name: String, _ terms: Terms) -> [Term] {
+  private static func erasedValue(of ghost: Layout, named name: String, _ terms: Terms) -> [Term] {
     var isNumber = false
     if case .hidden(_, let shown) = ghost.kind {
       switch shown.layout.kind {
@@ -101,9 +101,9 @@ package struct GhostSteps {
   private func erasing(_ chosen: [Ghost], in state: [Term]) -> [Term] {
     var bytes = state
     for ghost in chosen {
-      for (site, value) in zip(ghost.sites, ghost.blanks) {
-        for (offset, blank) in zip(site, value + [terms.constant(ghost.mark, 8)]) {
-          bytes[offset] = terms.choose(ghost.isErased, blank, state[offset])
+      for (site, value) in zip(ghost.sites, ghost.erasedValues) {
+        for (offset, erased) in zip(site, value + [terms.constant(ghost.mark, 8)]) {
+          bytes[offset] = terms.choose(ghost.isErased, erased, state[offset])
         }
       }
     }

@@ -43,20 +43,21 @@ struct ListOrdering {
   private static func of(list: Layout.List) -> ListOrdering? {
     let inner = of(list.element)
     if list.isOrdered && inner == nil { return nil }
-    let blanks = Blanks(list.element)
+    let unusedBytes = Blanks(list.element)
     return ListOrdering { address in
       let count = Int(address.loadUnaligned(fromByteOffset: list.countOffset, as: UInt16.self))
       if let inner { for index in 0..<count { inner.apply(address + list.offset(of: index)) } }
-      if !list.isOrdered { sort(list, address, count, blanks) }
+      if !list.isOrdered { sort(list, address, count, unusedBytes) }
     }
   }
 
-  private static func sort(_ list: Layout.List, _ address: UnsafeMutableRawPointer, _ count: Int, _ blanks: Blanks) {
+  private static func sort(_ list: Layout.List, _ address: UnsafeMutableRawPointer, _ count: Int, _ unusedBytes: Blanks)
+  {
     let slots = address + list.elementsOffset
     let stride = list.element.stride
-    for index in 0..<count { blanks.clearAll(slots + index * stride) }
+    for index in 0..<count { unusedBytes.clearAll(slots + index * stride) }
     func isBefore(_ left: Int, _ right: Int) -> Bool {
-      blanks.compare(slots + left * stride, slots + right * stride) < 0
+      unusedBytes.compare(slots + left * stride, slots + right * stride) < 0
     }
 
     // If a network preserves the order of its messages, they are stored sorted by link number.
