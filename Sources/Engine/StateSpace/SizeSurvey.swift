@@ -111,15 +111,15 @@ package final class SizeSurvey {
     var found: [(field: SizeAnalysis.Field, advice: [String])] = []
     for field in fields {
       var values: Set<UInt64> = []
-      // `rests` maps the hash of all other fields to a state with that hash. `twins` collects some pairs of states that
+      // `rests` maps the hash of all other fields to a state with that hash. `pairs` collects some pairs of states that
       // differ only in this field.
       var rests: [UInt64: Int] = [:]
-      var twins: [(Int, Int)] = []
+      var pairs: [(Int, Int)] = []
       var shallowRests = 0
       for index in 0..<states.count {
         values.insert(hash(states[index], field, isInside: true))
         if let first = rests.updateValue(index, forKey: hash(states[index], field, isInside: false)) {
-          twins.append((first, index))
+          pairs.append((first, index))
         }
         if index < shallowCount { shallowRests = rests.count }
       }
@@ -129,7 +129,7 @@ package final class SizeSurvey {
         name: field.name, values: values.count,
         factor: factor(of: field, shallowRests: shallowRests, allRests: rests.count),
         isGrowing: isGrowing(field))
-      found.append((summary, advice(on: summary, field, twins)))
+      found.append((summary, advice(on: summary, field, pairs)))
     }
 
     found.sort { $0.field.values > $1.field.values }
@@ -183,13 +183,13 @@ package final class SizeSurvey {
     return zip(greatest, greatest.dropFirst()).allSatisfy(<) && greatest[3] < most
   }
 
-  private func advice(on summary: SizeAnalysis.Field, _ field: Field, _ twins: [(Int, Int)]) -> [String] {
+  private func advice(on summary: SizeAnalysis.Field, _ field: Field, _ pairs: [(Int, Int)]) -> [String] {
     var advice: [String] = []
     if summary.isGrowing {
       let counter = if case .list = field.layout.kind { "" } else { ", or make it a Counter if only its order matters" }
       advice.append("\(field.name) keeps growing: bound it with a guard or a state constraint\(counter)")
     }
-    if summary.factor >= 2 && canBecomeGhost(field) && behaveAlike(twins, ignoring: field) {
+    if summary.factor >= 2 && canBecomeGhost(field) && behaveAlike(pairs, ignoring: field) {
       advice.append("\(field.name) seems only to record history: if so, mark it with @Ghost")
     }
     return advice
@@ -202,13 +202,13 @@ package final class SizeSurvey {
   }
 
   /// Whether states that differ only in this field also have the same successors, ignoring the field. Tests a sample.
-  private func behaveAlike(_ twins: [(Int, Int)], ignoring field: Field) -> Bool {
+  private func behaveAlike(_ pairs: [(Int, Int)], ignoring field: Field) -> Bool {
     func successors(_ index: Int) -> Set<UInt64> {
       let steps = scan.steps(from: states.state(index))
       return Set(steps.map { mix(hash($0.target, field, isInside: false), UInt64($0.choice.action)) })
     }
     var random = RandomSource(seed: 0, walk: 0)
-    let sample = twins.count <= 200 ? twins : (0..<200).map { _ in twins[random.below(twins.count)] }
+    let sample = pairs.count <= 200 ? pairs : (0..<200).map { _ in pairs[random.below(pairs.count)] }
     return unlessFailing { sample.allSatisfy { successors($0) == successors($1) } } ?? false
   }
 

@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The actions and predicates of a system as code addresses, each with its instrumented copy (its *twin*).
+/// The actions and predicates of a system as code addresses, each with its instrumented copy.
 ///
 /// Counters are not renumbered after these actions, and a step property sees the successor in that form.
 ///
@@ -10,7 +10,7 @@ import DistCheckRuntime
 final class TracedSystem {
   struct Function {
     var plain: Closure
-    var twin: Closure
+    var instrumented: Closure
   }
 
   struct Action {
@@ -49,18 +49,19 @@ final class TracedSystem {
       return (Closure(ofStep: written), check.index)
     }
     func add(_ plain: Closure, _ property: Int?, isUsuallyTrue: Bool = true) throws(TableObstacle) {
-      guard let twin = isTracedByHand ? plain : plain.twin else {
+      guard let instrumented = isTracedByHand ? plain : plain.instrumented else {
         throw .untraceable(property.map { .property($0) } ?? .constraint, in: system)
       }
       predicates.append(
-        Predicate(holds: Function(plain: plain, twin: twin), property: property, isUsuallyTrue: isUsuallyTrue))
+        Predicate(
+          holds: Function(plain: plain, instrumented: instrumented), property: property, isUsuallyTrue: isUsuallyTrue))
     }
 
     let wrappers = try system.actions.enumerated().map { index, action throws(TableObstacle) in
-      guard let twin = isTracedByHand ? action : Self.twin(of: action, in: system) else {
+      guard let instrumented = isTracedByHand ? action : Self.instrumentedCopy(of: action, in: system) else {
         throw .untraceable(.action(index), in: system)
       }
-      return twin
+      return instrumented
     }
 
     try add(Closure(of: system.isWithinConstraint), nil)
@@ -78,7 +79,7 @@ final class TracedSystem {
       of: zip(system.actions, wrappers).map { action, wrapper in
         let plain = system.renumber == nil ? Closure(of: action.expand) : Closure(of: action.unnumbered!)
         return Action(
-          expand: Function(plain: plain, twin: plain.twin ?? Closure(of: wrapper.expand)),
+          expand: Function(plain: plain, instrumented: plain.instrumented ?? Closure(of: wrapper.expand)),
           instanceCount: Closure(ofCount: action.instanceCount))
       })
   }
@@ -121,25 +122,25 @@ final class TracedSystem {
 
   /// Returns a version of an action that can be traced. The code for the fault budget belongs to the engine and has no
   /// instrumented copy. So the budget wraps the action's instrumented copy, and declares its own reads.
-  private static func twin(of action: ActionTable, in system: TransitionSystem) -> ActionTable? {
+  private static func instrumentedCopy(of action: ActionTable, in system: TransitionSystem) -> ActionTable? {
     guard system.renumber == nil || action.unnumbered != nil && action.bare != nil else { return nil }
     guard let limits = system.faultLimits else {
-      if let bare = action.bare { return Closure(of: bare).twin.map { _ in action } }
-      return Closure(of: action.expand).twin.map { _ in action }
+      if let bare = action.bare { return Closure(of: bare).instrumented.map { _ in action } }
+      return Closure(of: action.expand).instrumented.map { _ in action }
     }
 
     // `flatMap` would wrap the closure in another closure, which has no instrumented copy.
-    guard let plain = action.bare, let expand = Closure(of: plain).twin else { return nil }
-    var twin = action
-    twin.expand = { expand.expand($0, $1, $2, $3) }
+    guard let plain = action.bare, let expand = Closure(of: plain).instrumented else { return nil }
+    var instrumented = action
+    instrumented.expand = { expand.expand($0, $1, $2, $3) }
     // Bypass an unlimited fault budget only after it has recorded the first fault of this kind.
     let isUnlimited = limits.allowsAnyNumber(of: action.fault) && limits.allowsAnyNumber(of: action.secondFault)
     if isUnlimited && action.fault.map(limits.hasHappened) ?? true {
-      twin.fault = nil
-      twin.isFaulty = nil
+      instrumented.fault = nil
+      instrumented.isFaulty = nil
     } else if let plain = action.isFaulty, !action.isFaultyByOrdinal {
-      if let isFaulty = Closure(ofInstance: plain).twin {
-        twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
+      if let isFaulty = Closure(ofInstance: plain).instrumented {
+        instrumented.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
       } else if action.fault != .duplication || action.messageOffset == nil {
         // Give up, since `isFaulty` cannot be traced. A program's receiving step is exempt: its `isFaulty` reads only
         // the transport, which the action reads anyway.
@@ -149,14 +150,14 @@ final class TracedSystem {
 
     let offset = system.layout.size - limits.counterCount
     let count = limits.counterCount
-    let unlimited = twin
-    let limited = limits.limiting(twin, offset: offset)
-    guard twin.fault != nil else {
-      twin.expand = limited
-      return twin
+    let unlimited = instrumented
+    let limited = limits.limiting(instrumented, offset: offset)
+    guard instrumented.fault != nil else {
+      instrumented.expand = limited
+      return instrumented
     }
 
-    twin.expand = { state, buffer, first, limit in
+    instrumented.expand = { state, buffer, first, limit in
       // The fault counts matter only if a fault is enabled.
       var ordinal = unlimited.firstEnabled(in: state, from: first, limit)
       while ordinal >= 0, unlimited.isFaulty?(state, ordinal) == false {
@@ -165,12 +166,12 @@ final class TracedSystem {
       if ordinal >= 0 { ce_touch(state + offset, count) }
       return limited(state, buffer, first, limit)
     }
-    return twin
+    return instrumented
   }
 }
 
 extension Closure {
-  fileprivate var twin: Closure? {
+  fileprivate var instrumented: Closure? {
     ce_twin(UnsafeRawPointer(bitPattern: code)).map { Closure(code: UInt(bitPattern: $0), context: context) }
   }
 

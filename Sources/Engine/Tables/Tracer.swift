@@ -136,7 +136,7 @@ struct Tracer {
   /// Runs the instances of an action in a range, up to the second one that is enabled.
   mutating func run(_ action: Int, from first: Int, to limit: Int, isTraced: Bool = true) -> Run {
     running = action
-    let function = isTraced ? actions[action].expand.twin : actions[action].expand.plain
+    let function = isTraced ? actions[action].expand.instrumented : actions[action].expand.plain
     var ordinal: UInt32 = 0
     trace.pointee.askedAtoms = (0, 0, 0, 0)
     trace.pointee.hasInserted = false
@@ -160,7 +160,7 @@ struct Tracer {
   /// successor.
   mutating func evaluate(_ predicate: Int, isStep: Bool, isTraced: Bool = true) -> (holds: Bool, unknownAtom: Int?) {
     running = actions.count &+ predicate
-    let function = isTraced ? predicates[predicate].holds.twin : predicates[predicate].holds.plain
+    let function = isTraced ? predicates[predicate].holds.instrumented : predicates[predicate].holds.plain
     let before = UnsafeRawPointer(source).word
     let after = UnsafeRawPointer(successor).word
     return (evaluating { function.call(isStep ? before : after, after) } & 1 == 1, takeAtom())

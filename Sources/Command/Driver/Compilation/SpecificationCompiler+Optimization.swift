@@ -15,10 +15,10 @@ extension SpecificationCompiler {
     guard let output = try await translate(prepared, by: optimizer, ["-O1", "-S", "-emit-llvm"], in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
-    let module = TracedModule(CopyRemoval.apply(to: inlined), hasTwins: !omittedStages.contains(.tracing))
-    async let twins = translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
+    let module = TracedModule(CopyRemoval.apply(to: inlined), isInstrumented: !omittedStages.contains(.tracing))
+    async let instrumented = translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
     guard let object = try await translate(module.plain, by: optimizer, Self.lastStage, in: work) else { return false }
-    if let twins = try await twins, try await link([object, twins], in: work) { return true }
+    if let instrumented = try await instrumented, try await link([object, instrumented], in: work) { return true }
     return try await link([object], in: work)
   }
 

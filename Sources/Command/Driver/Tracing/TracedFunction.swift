@@ -1,4 +1,4 @@
-/// Generates the instrumented copy (the *twin*) of one function. The copy uses *taints*, which are labels that say
+/// Generates the instrumented copy of one function. The copy uses *taints*, which are labels that say
 /// which part of the state a byte came from; see `tracing.h`.
 ///
 /// A byte that is only copied to the stack carries its taint with it. Every other use of a byte *touches* it, and so
@@ -79,10 +79,10 @@ struct TracedFunction {
     countIteration()
     for index in instructions.indices.dropFirst(hasEntryName ? 1 : 0) { trace(index, &references) }
     let entryName = hasEntryName ? [String(instructions[0].line)] : []
-    return ([twinHead] + entryName + prologue + body).joined(separator: "\n") + "\n"
+    return ([instrumentedHead] + entryName + prologue + body).joined(separator: "\n") + "\n"
   }
 
-  private var twinHead: String {
+  private var instrumentedHead: String {
     var rest = head
     let linkages = ["internal ", "private ", "linkonce_odr ", "weak_odr ", "dso_local ", "hidden ", "protected "]
     while let linkage = linkages.first(where: rest.hasPrefix) { rest = rest.dropFirst(linkage.count) }

@@ -1,7 +1,7 @@
 /// An instrumented copy of a specification's LLVM IR, which records the bytes of a state that each function depends on.
 ///
-/// Each closure that the engine may call gets an instrumented copy, its *twin*, in a separate module. The search runs
-/// the twins to fill its tables. The plain functions are not changed, so they lose no speed.
+/// Each closure that the engine may call gets an instrumented copy in a separate module. The search runs
+/// the copies to fill its transition cache. The plain functions are not changed, so they lose no speed.
 struct TracedModule {
   /// The specification's uninstrumented module, with a list of the symbols that the instrumented code refers to.
   let plain: String
@@ -9,8 +9,8 @@ struct TracedModule {
   let traced: String
 
   /// - Parameter text: The IR after LLVM has inlined guards and effects.
-  init(_ text: String, hasTwins: Bool = true) {
-    guard hasTwins else {
+  init(_ text: String, isInstrumented: Bool = true) {
+    guard isInstrumented else {
       plain = text
       traced = ""
       return
@@ -21,11 +21,11 @@ struct TracedModule {
     var references = References(listed: entries)
     var queue = entries
     var seen = Set(entries)
-    var twins = ""
+    var copies = ""
     while let name = queue.popLast(), let function = symbols.functions[name] {
-      var twin = TracedFunction(function, symbols)
-      twins += twin.text(&references)
-      queue += twin.callees.filter { seen.insert($0).inserted }
+      var instrumented = TracedFunction(function, symbols)
+      copies += instrumented.text(&references)
+      queue += instrumented.callees.filter { seen.insert($0).inserted }
     }
 
     let defined = references.globals.filter { symbols.declarations[$0] == nil }.sorted()
@@ -42,7 +42,7 @@ struct TracedModule {
           ?? "\(Self.exportedName(of: name)) = external hidden global i8"
       } + [
         "@ce_plain_functions = external hidden constant ptr",
-        "@ce_traced_functions = hidden constant \(Self.array(entries + ["null"]))", TracedFunction.declarations, twins,
+        "@ce_traced_functions = hidden constant \(Self.array(entries + ["null"]))", TracedFunction.declarations, copies,
       ]).joined(separator: "\n")
     traced = Self.settingFlag(to: 1, in: module)
   }
