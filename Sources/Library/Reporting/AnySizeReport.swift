@@ -1,7 +1,7 @@
 /// The extra information that `prove --any-size` adds to a proof report.
 package struct AnySizeReport: Sendable {
   package var isProved: Bool = false
-  package var openSizes: [String] = []
+  package var symbolicSizes: [String] = []
   /// The conditions that the types impose on the sizes, such as `nodes ≥ 1`.
   package var conditions: [String] = []
   /// Whether assumptions or the values of constants rule out some sizes.
@@ -49,7 +49,7 @@ package struct AnySizeReport: Sendable {
 extension AnySizeReport: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
-    .key("proved", \.isProved), .key("openSizes", \.openSizes), .key("conditions", \.conditions),
+    .key("proved", \.isProved), .key("openSizes", \.symbolicSizes), .key("conditions", \.conditions),
     .key("fixed", \.fixed), .key("derived", \.derived),
     .key("axioms", \.axioms), .key("compared", \.compared), .key("searched", \.searched), .key("leftOut", \.leftOut),
     .key("obstacles", \.obstacles), .later("excludesSizes", \.excludesSizes), .later("limits", \.limits),

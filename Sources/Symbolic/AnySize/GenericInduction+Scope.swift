@@ -31,7 +31,7 @@ extension GenericInduction {
   /// The symbolic sizes that have an upper bound, such as `nodes ≤ 5` or `nodes = 3`.
   package func limitsOfSizes() throws -> [String] {
     let premise = system.premise & system.hasInitialState
-    return try system.openSizes.compactMap { name in
+    return try system.symbolicSizes.compactMap { name in
       let size = Term.make(.size(name), [], .integer)
       var possible = system.start[name]!
       var excluded = 1 << 20

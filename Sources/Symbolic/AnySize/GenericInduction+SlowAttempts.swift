@@ -61,9 +61,9 @@ extension GenericInduction {
   /// the query too large. So if the step counts the elements of a type, that type's size is also raised on its own.
   private func firstSizes(for obligation: Obligation, _ formula: Term) -> [Sizes] {
     let small = Array(system.ladder.prefix(4))
-    guard obligation.gap.claim.kind != .inferred, system.openSizes.count > 1 else { return small }
+    guard obligation.gap.claim.kind != .inferred, system.symbolicSizes.count > 1 else { return small }
 
-    let counted = system.openSizes.filter { name in
+    let counted = system.symbolicSizes.filter { name in
       obligation.step.first { $0.operation == .bind(.count) && $0.parts[0].sort.size?.operation == .size(name) } != nil
     }
     let grown = counted.flatMap { name in (1...3).map { system.start.merging([name: $0], uniquingKeysWith: +) } }
@@ -73,7 +73,7 @@ extension GenericInduction {
 
   /// The sizes in the solver's latest model, if the specification can have them.
   private func sizesOfModel() throws -> [Sizes] {
-    let found = try system.openSizes.map {
+    let found = try system.symbolicSizes.map {
       ($0, try solvers.value(of: Encoding.name(ofSize: $0)) ?? 1)
     }
     return found.allSatisfy { $1 <= 64 } ? [system.start.merging(found) { $1 }].filter(system.allows) : []
@@ -88,7 +88,7 @@ extension GenericInduction {
         && solvers.ask(Encoding(at: sizes).script([formula]), effort: 2000) == .possible
     }
     guard let found = try candidates.first(where: isPossible) else { return nil }
-    return try system.openSizes.reduce(found) {
+    return try system.symbolicSizes.reduce(found) {
       try system.lowering($1, in: $0).prefix(8).first(where: isPossible) ?? $0
     }
   }

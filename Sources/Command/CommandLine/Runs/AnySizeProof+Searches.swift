@@ -11,9 +11,9 @@ extension AnySizeProof {
 
   func configuration(at sizes: Sizes, _ kind: Build.Kind) -> @Sendable () async throws -> CompiledModel {
     // Raise the capacities at larger sizes, because more nodes send more messages.
-    let growth = system.openSizes.contains { sizes[$0]! > system.start[$0]! } && system.hasCapacities ? 4 : 1
+    let growth = system.symbolicSizes.contains { sizes[$0]! > system.start[$0]! } && system.hasCapacities ? 4 : 1
     let values = sizeNames.map {
-      (name: $0, value: "\(system.openSizes.contains($0) ? sizes[$0]! : min(65_535, system.start[$0]! * growth))")
+      (name: $0, value: "\(system.symbolicSizes.contains($0) ? sizes[$0]! : min(65_535, system.start[$0]! * growth))")
     }
     return { [chosen] in
       try await chosen.runner.with(kind).configure(
@@ -66,7 +66,7 @@ extension AnySizeProof {
   /// Samples the specification at one size. Failures are ignored, because a specification need not run at every size:
   /// its types have limits, and its constants can fail.
   func sample(at sizes: Sizes, _ kind: Build.Kind = .unoptimized, searchSeconds: Int = 2) async throws {
-    guard !isStopped(), sampled[kind, default: []].insert(openPart(of: sizes)).inserted else { return }
+    guard !isStopped(), sampled[kind, default: []].insert(symbolicPart(of: sizes)).inserted else { return }
     show("trying \(label(sizes))")
     guard let model = await model(at: sizes, kind),
       let (sample, violated) = try? await sample(model, searchSeconds: searchSeconds)
@@ -76,35 +76,35 @@ extension AnySizeProof {
 
   /// Searches at one size, with the optimised build.
   func searchLonger(at sizes: Sizes) async throws {
-    guard violation == nil, !exhausted.contains(openPart(of: sizes)) else { return }
+    guard violation == nil, !exhausted.contains(symbolicPart(of: sizes)) else { return }
     try await sample(at: sizes, .optimized, searchSeconds: max(2, Int((deadline - .now) / .seconds(8))))
   }
 
   /// Records the result of a sample's search, and compares the formulas with the sample.
   func take(_ sample: Sample, _ violated: ProofReport?) throws {
-    sampled[.unoptimized, default: []].insert(openPart(of: sample.sizes))
+    sampled[.unoptimized, default: []].insert(symbolicPart(of: sample.sizes))
     if let violated { violation = (sample.sizes, violated) }
-    if sample.isSearched { searched.insert(openPart(of: sample.sizes)) }
-    if sample.holds { exhausted.append(openPart(of: sample.sizes)) }
-    guard violation == nil, !compared.contains(openPart(of: sample.sizes)),
+    if sample.isSearched { searched.insert(symbolicPart(of: sample.sizes)) }
+    if sample.holds { exhausted.append(symbolicPart(of: sample.sizes)) }
+    guard violation == nil, !compared.contains(symbolicPart(of: sample.sizes)),
       let validation = try Validation(system, sample, isStopped: isStopped)
     else { return }
     validations.append(validation)
-    compared.insert(openPart(of: sample.sizes))
+    compared.insert(symbolicPart(of: sample.sizes))
   }
 
   func smallestViolation() async throws -> ProofReport {
     // If the search needed another model's state constraint, short searches would only overflow at other sizes too.
-    let isSearchable = chosen.model.isOnlyProved != true || searched.contains(openPart(of: violation!.sizes))
+    let isSearchable = chosen.model.isOnlyProved != true || searched.contains(symbolicPart(of: violation!.sizes))
 
     var known: Sizes
     repeat {
       known = violation!.sizes
-      for name in system.openSizes where isSearchable { try await lower(name) }
+      for name in system.symbolicSizes where isSearchable { try await lower(name) }
     } while violation!.sizes != known
 
-    let lower = system.openSizes.flatMap { system.lowering($0, in: known) }
-    let skipped = lower.filter { !searched.contains(openPart(of: $0)) }.map(label)
+    let lower = system.symbolicSizes.flatMap { system.lowering($0, in: known) }
+    let skipped = lower.filter { !searched.contains(symbolicPart(of: $0)) }.map(label)
     summary.obstacles = [
       "it is violated at \(label(known))"
         + (lower.isEmpty || !skipped.isEmpty ? "" : "; short searches found no violation at smaller sizes")

@@ -44,9 +44,9 @@ final class AnySizeProof {
 
   func isStopped() -> Bool { Interrupts.count > 0 || .now > deadline }
   var sizeNames: [String] { chosen.model.sizes.members.map(\.key) }
-  func openPart(of sizes: Sizes) -> Sizes { sizes.filter { system.openSizes.contains($0.key) } }
+  func symbolicPart(of sizes: Sizes) -> Sizes { sizes.filter { system.symbolicSizes.contains($0.key) } }
   func label(_ sizes: Sizes) -> String {
-    system.openSizes.map { "\($0)=\(sizes[$0]!)" }.joined(separator: ", ")
+    system.symbolicSizes.map { "\($0)=\(sizes[$0]!)" }.joined(separator: ", ")
   }
   func show(_ activity: String) {
     ProgressLine.show("  \(chosen.model.name): \(activity), \((.now - start).components.seconds) s")
@@ -140,7 +140,7 @@ final class AnySizeProof {
       throw CommandError(.internalError, SolverLibrary.absence)
     }
 
-    summary.openSizes = system.openSizes
+    summary.symbolicSizes = system.symbolicSizes
     summary.conditions = system.conditions
     summary.leftOut = system.leftOut
     summary.fixed = system.fixedConstants + system.fixedTypes
@@ -229,7 +229,7 @@ final class AnySizeProof {
       throw CommandError(
         .usage, "\(chosen.title): there is nothing to prove for all sizes; add an Always or Step property")
     }
-    guard !system.openSizes.isEmpty else {
+    guard !system.symbolicSizes.isEmpty else {
       throw CommandError(
         .usage,
         """
@@ -244,9 +244,9 @@ final class AnySizeProof {
   /// refutes at once.
   private func searchNextSizes() async throws {
     try await searchLonger(at: system.start)
-    let larger = [1, 2].map { system.start.merging([system.openSizes[0]: $0], uniquingKeysWith: +) }
+    let larger = [1, 2].map { system.start.merging([system.symbolicSizes[0]: $0], uniquingKeysWith: +) }
     for sizes in larger where violation == nil { try await sample(at: sizes) }
-    if searched.contains(openPart(of: larger[1])) { try await searchLonger(at: larger[1]) }
+    if searched.contains(symbolicPart(of: larger[1])) { try await searchLonger(at: larger[1]) }
   }
 
   /// Searches for a run that violates a property, given the sizes of a counterexample to induction.

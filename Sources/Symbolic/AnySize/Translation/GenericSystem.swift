@@ -111,7 +111,7 @@ package final class GenericSystem {
 
   // MARK: Sizes
 
-  package var openSizes: [String] {
+  package var symbolicSizes: [String] {
     type.arguments.map { String($0.name.dropFirst()) }.filter(machine.types.usedSizes.contains)
   }
   package var fixedTypes: [String] { machine.types.fixed.sorted() }
@@ -123,7 +123,7 @@ package final class GenericSystem {
 
   package var conditions: [String] {
     let known = machine.types.conditions.keys
-    return Set(known + openSizes.map { "\($0) ≥ 0" }).filter {
+    return Set(known + symbolicSizes.map { "\($0) ≥ 0" }).filter {
       !$0.hasSuffix(" ≥ 0") || !known.contains($0.dropLast() + "1")
     }.sorted() + fittingConstants.sorted()
   }
@@ -133,7 +133,7 @@ package final class GenericSystem {
 
   var demandsOfTypes: Term {
     .all(
-      openSizes.map { Term.number(0).isAtMost(.make(.size($0), [], .integer)) }
+      symbolicSizes.map { Term.number(0).isAtMost(.make(.size($0), [], .integer)) }
         + machine.types.conditions.sorted { $0.key < $1.key }.map(\.value))
   }
 
@@ -158,8 +158,8 @@ package final class GenericSystem {
   /// For each limit from 1 to 8, the largest sizes within that limit that satisfy a condition.
   private func ladder(where condition: Term) -> [Sizes] {
     (1...8).reduce(into: []) { ladder, limit in
-      let choices = product(openSizes.prefix(5).map { _ in (0...limit).reversed().map { [$0] } })
-      let found = choices.lazy.map { self.start.merging(zip(self.openSizes, $0)) { $1 } }.first {
+      let choices = product(symbolicSizes.prefix(5).map { _ in (0...limit).reversed().map { [$0] } })
+      let found = choices.lazy.map { self.start.merging(zip(self.symbolicSizes, $0)) { $1 } }.first {
         Structure($0).holds(condition)
       }
       if let found, !ladder.contains(found) { ladder.append(found) }
@@ -191,9 +191,9 @@ package final class GenericSystem {
   private static func followsSizes(_ value: Symbolic) -> Bool {
     var follows = false
     _ = value.zipped(with: value) { term, _, keys in
-      let hasOpenKeys = keys.contains { $0.sort != .boolean && $0.sort.size?.literal == nil }
+      let hasSymbolicKeys = keys.contains { $0.sort != .boolean && $0.sort.size?.literal == nil }
       let hasSize = term!.height > 0 || term!.first { $0.parts.isEmpty && $0.literal == nil && !$0.isVariable } != nil
-      follows = follows || hasOpenKeys && term != .no || hasSize && term!.operation != .first
+      follows = follows || hasSymbolicKeys && term != .no || hasSize && term!.operation != .first
       return .yes
     }
     return follows

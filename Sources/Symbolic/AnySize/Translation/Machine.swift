@@ -157,7 +157,7 @@ final class Machine {
       return try modelListing?.result(of: call) ?? call.result()
     }
 
-    modelListing?.openSizes(of: &closure)
+    modelListing?.makeSizesSymbolic(in: &closure)
     let convention = body.convention
     guard convention.generics.count == closure.types.count, convention.parameters.count == arguments.count else {
       throw Refusal.unknown(closure.callee.text)

@@ -59,7 +59,7 @@ final class ModelListing {
     }
   }
 
-  func openSizes(of closure: inout Closure) {
+  func makeSizesSymbolic(in closure: inout Closure) {
     let member = "\(Callee.ownModule).\(type.name)."
     let text = closure.callee.text
     let isInitializer =
