@@ -7,7 +7,7 @@ import DistCheckFormulas
 /// know nothing of the first answer and do not disturb the search for the proof.
 final class CoreConfirmation {
   private let solvers: Solvers
-  var questions: Int { solvers.questions }
+  var queryCount: Int { solvers.queryCount }
 
   /// Fails if Z3 is not available.
   init?(isStopped: @escaping () -> Bool) {

@@ -63,7 +63,7 @@ package final class GenericInduction {
   ///
   /// Without the broken lemma, each lemma that depends on it fails in turn, which can take all the remaining time.
   package var requestsSearch: Bool = false
-  package var questions: Int { solvers.questions + confirmation.questions }
+  package var queryCount: Int { solvers.queryCount + confirmation.queryCount }
 
   /// Fails if Z3 is not available.
   package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) throws {

@@ -37,7 +37,7 @@ final class Solvers {
   private let pool: WorkerPool
   private let resources: Atomic<Int> = Atomic(0)
   private let isStopped: () -> Bool
-  private(set) var questions: Int = 0
+  private(set) var queryCount: Int = 0
   /// The latest estimate of ``TimeLimit/slowdown``.
   private let slowdown: Mutex<Double> = Mutex(1)
   /// Serialises the setting of options. Z3 sets an option for the whole process, and then copies the limits to the
@@ -61,7 +61,7 @@ final class Solvers {
     let settings = Settings(effort: attempt.effort, options: attempt.options(seed: seed), isBounded: attempt.isBounded)
     let count = min(Self.instancesPerBatch, scripts.count)
     let instances = attempt.isBounded ? grow(&boundedSolvers, to: count) : grow(&solvers, to: count)
-    questions += scripts.count
+    queryCount += scripts.count
 
     let next = Atomic(0)
     let shares = pool.map { _ in
@@ -77,7 +77,7 @@ final class Solvers {
   }
 
   func ask(_ script: String, effort: Int, options: String = defaults) throws -> Answer {
-    questions += 1
+    queryCount += 1
     return try answer(script, by: solvers[0], Settings(effort: effort, options: options))
   }
 

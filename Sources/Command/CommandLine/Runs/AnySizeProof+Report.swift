@@ -61,7 +61,7 @@ extension AnySizeProof {
       properties: claims.filter { $0.kind != .inferred }.map {
         .init(name: $0.name, isStrengthening: $0.kind == .written, verdict: verdict)
       },
-      idleActions: [], steps: system.actionCount, questions: induction.questions, seconds: 0)
+      idleActions: [], steps: system.actionCount, questions: induction.queryCount, seconds: 0)
   }
 
   func success(_ first: GenericInduction.Result, _ induction: GenericInduction) throws -> ProofReport {
