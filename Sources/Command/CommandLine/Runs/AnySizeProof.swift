@@ -133,6 +133,7 @@ final class AnySizeProof {
     return system.pinnedConstants.contains { written[$0] != sample.json["constants"][$0] }
   }
 
+  /// Alternates between induction and lemma inference, until there is a proof, a violation or nothing left to try.
   private func decide(expectingViolation: Bool) async throws -> ProofReport {
     let goals = system.claims.filter { $0.kind == .property }
     try requireProvable(goals)
@@ -140,11 +141,7 @@ final class AnySizeProof {
       throw CommandError(.internalError, SolverLibrary.absence)
     }
 
-    summary.symbolicSizes = system.symbolicSizes
-    summary.conditions = system.conditions
-    summary.leftOut = system.leftOut
-    summary.fixed = system.fixedConstants + system.fixedTypes
-    summary.derived = system.derivedConstants
+    recordScope()
 
     if expectingViolation { try await searchLonger(at: system.start) }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
@@ -156,19 +153,9 @@ final class AnySizeProof {
     var hasNewLemmas = false
     var tried: Set<Sizes> = []
     while violation == nil, !isStopped() {
-      let result: GenericInduction.Result
       // Reserve half of the time for the fixed-size prover, until that prover has run.
-      do {
-        result = try prove(induction, until: tried.isEmpty ? start + (deadline - start) / 2 : deadline)
-      } catch is GenericInduction.SearchRequest {
-        if !needsLemma { summary.obstacles = [text(induction.pending!)] }
-        try await searchLonger(at: system.start)
-        continue
-      } catch is GenericInduction.Hesitation {
-        if !needsLemma { summary.obstacles = [text(induction.pending!)] }
-        try await searchNextSizes()
-        continue
-      }
+      let limit = tried.isEmpty ? start + (deadline - start) / 2 : deadline
+      guard let result = try await proveOrSearch(induction, until: limit) else { continue }
 
       guard let end = result.gaps.firstIndex(where: { $0.claim.kind == .property }) else {
         return try success(result, induction)
@@ -202,16 +189,55 @@ final class AnySizeProof {
       }
 
       tried.insert(sizes)
-      let known = lemmas.map(\.name)
-      defer { hasNewLemmas = lemmas.contains { !known.contains($0.name) } }
-      for round in 1... {
-        try await infer(at: sizes)
-        guard try rejectFalseLemmas(induction) else { break }
-        // At a very small size, inference keeps finding lemmas that are true only there. Move up to the model's sizes.
-        if round == 3 { sizes.merge(system.start, uniquingKeysWith: max) }
-      }
+      hasNewLemmas = try await inferLemmas(at: &sizes, induction)
     }
 
+    return try await reportWithoutProof(goals, induction)
+  }
+
+  /// Records in the summary which sizes, constants and properties the proof covers.
+  private func recordScope() {
+    summary.symbolicSizes = system.symbolicSizes
+    summary.conditions = system.conditions
+    summary.leftOut = system.leftOut
+    summary.fixed = system.fixedConstants + system.fixedTypes
+    summary.derived = system.derivedConstants
+  }
+
+  /// Attempts the induction. If the induction asks for a search first, runs that search and returns nil.
+  private func proveOrSearch(
+    _ induction: GenericInduction, until end: ContinuousClock.Instant
+  ) async throws -> GenericInduction.Result? {
+    do {
+      return try prove(induction, until: end)
+    } catch is GenericInduction.SearchRequest {
+      if !needsLemma { summary.obstacles = [text(induction.pending!)] }
+      try await searchLonger(at: system.start)
+    } catch is GenericInduction.Hesitation {
+      if !needsLemma { summary.obstacles = [text(induction.pending!)] }
+      try await searchNextSizes()
+    }
+    return nil
+  }
+
+  /// Repeats lemma inference at fixed sizes until no lemma is rejected as false. This may increase `sizes`.
+  ///
+  /// - Returns: Whether a new lemma was found.
+  private func inferLemmas(at sizes: inout Sizes, _ induction: GenericInduction) async throws -> Bool {
+    let known = lemmas.map(\.name)
+    for iteration in 1... {
+      try await infer(at: sizes)
+      guard try rejectFalseLemmas(induction) else { break }
+      // At a very small size, inference keeps finding lemmas that are true only there. Move up to the model's sizes.
+      if iteration == 3 { sizes.merge(system.start, uniquingKeysWith: max) }
+    }
+    return lemmas.contains { !known.contains($0.name) }
+  }
+
+  /// Reports the smallest violation if a search finds one, and otherwise why the proof has failed.
+  private func reportWithoutProof(
+    _ goals: [GenericSystem.Claim], _ induction: GenericInduction
+  ) async throws -> ProofReport {
     // A violating run may need more nodes than the counterexample to induction has.
     for sizes in system.ladder where violation == nil { try await sample(at: sizes) }
     if violation != nil { return try await smallestViolation() }
