@@ -53,7 +53,7 @@ struct StepRunner {
   private let receivingActions: UnsafeMutableBufferPointer<UnsafeMutableBufferPointer<Action>>
   private let buffer: UnsafeMutablePointer<SuccessorBuffer>
   private let ordinals: UnsafeMutablePointer<UInt32>
-  private let blanks: Blanks
+  private let unusedBytes: Blanks
 
   /// The system has to outlive the runner, which does not retain its closures.
   @_optimize(none)
@@ -79,7 +79,7 @@ struct StepRunner {
     successors = memory.zeros(Self.batchSize * networks.stateWords)
     ordinals = memory.zeros(Self.batchSize)
     constraint = Closure(of: system.isWithinConstraint)
-    blanks = Blanks(system.layout)
+    unusedBytes = Blanks(system.layout)
   }
 
   func deallocate() {
@@ -109,7 +109,12 @@ struct StepRunner {
   func target(of step: Int) -> UnsafeMutablePointer<UInt64> {
     steps[step].changesCore ? targets.base + step &* networks.stateWords : core
   }
-  func record(_ index: Int) -> UnsafePointer<UInt64> { UnsafePointer(records.base + index &* networks.recordWords) }
+
+  func record(_ index: Int) -> UnsafePointer<UInt64> {
+    // For a step that sends nothing, the index can be one past the last record.
+    assert(index >= 0 && index * networks.recordWords <= records.count)
+    return UnsafePointer(records.base + index &* networks.recordWords)
+  }
 
   func removeSteps(from first: Int = 0) {
     steps.truncate(to: first)
@@ -218,7 +223,7 @@ struct StepRunner {
     if difference == 0 { return false }
 
     // The difference may be only in the unused payload bytes of an enum.
-    blanks.clear(state)
+    unusedBytes.clear(state)
     for word in 0..<networks.stateWords { target[word] = state[word] & networks.coreBits[word] }
     return !equal(target, core, width: networks.stateWords)
   }

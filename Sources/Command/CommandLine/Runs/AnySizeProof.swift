@@ -44,9 +44,9 @@ final class AnySizeProof {
 
   func isStopped() -> Bool { Interrupts.count > 0 || .now > deadline }
   var sizeNames: [String] { chosen.model.sizes.members.map(\.key) }
-  func openPart(of sizes: Sizes) -> Sizes { sizes.filter { system.openSizes.contains($0.key) } }
+  func symbolicPart(of sizes: Sizes) -> Sizes { sizes.filter { system.symbolicSizes.contains($0.key) } }
   func label(_ sizes: Sizes) -> String {
-    system.openSizes.map { "\($0)=\(sizes[$0]!)" }.joined(separator: ", ")
+    system.symbolicSizes.map { "\($0)=\(sizes[$0]!)" }.joined(separator: ", ")
   }
   func show(_ activity: String) {
     ProgressLine.show("  \(chosen.model.name): \(activity), \((.now - start).components.seconds) s")
@@ -133,6 +133,7 @@ final class AnySizeProof {
     return system.pinnedConstants.contains { written[$0] != sample.json["constants"][$0] }
   }
 
+  /// Alternates between induction and lemma inference, until there is a proof, a violation or nothing left to try.
   private func decide(expectingViolation: Bool) async throws -> ProofReport {
     let goals = system.claims.filter { $0.kind == .property }
     try requireProvable(goals)
@@ -140,11 +141,7 @@ final class AnySizeProof {
       throw CommandError(.internalError, SolverLibrary.absence)
     }
 
-    summary.openSizes = system.openSizes
-    summary.conditions = system.conditions
-    summary.leftOut = system.leftOut
-    summary.fixed = system.fixedConstants + system.fixedTypes
-    summary.derived = system.derivedConstants
+    recordScope()
 
     if expectingViolation { try await searchLonger(at: system.start) }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
@@ -156,19 +153,9 @@ final class AnySizeProof {
     var hasNewLemmas = false
     var tried: Set<Sizes> = []
     while violation == nil, !isStopped() {
-      let result: GenericInduction.Result
       // Reserve half of the time for the fixed-size prover, until that prover has run.
-      do {
-        result = try prove(induction, until: tried.isEmpty ? start + (deadline - start) / 2 : deadline)
-      } catch is GenericInduction.SearchRequest {
-        if !needsLemma { summary.obstacles = [text(induction.pending!)] }
-        try await searchLonger(at: system.start)
-        continue
-      } catch is GenericInduction.Hesitation {
-        if !needsLemma { summary.obstacles = [text(induction.pending!)] }
-        try await searchNextSizes()
-        continue
-      }
+      let limit = tried.isEmpty ? start + (deadline - start) / 2 : deadline
+      guard let result = try await proveOrSearch(induction, until: limit) else { continue }
 
       guard let end = result.gaps.firstIndex(where: { $0.claim.kind == .property }) else {
         return try success(result, induction)
@@ -202,16 +189,55 @@ final class AnySizeProof {
       }
 
       tried.insert(sizes)
-      let known = lemmas.map(\.name)
-      defer { hasNewLemmas = lemmas.contains { !known.contains($0.name) } }
-      for round in 1... {
-        try await infer(at: sizes)
-        guard try rejectFalseLemmas(induction) else { break }
-        // At a very small size, inference keeps finding lemmas that are true only there. Move up to the model's sizes.
-        if round == 3 { sizes.merge(system.start, uniquingKeysWith: max) }
-      }
+      hasNewLemmas = try await inferLemmas(at: &sizes, induction)
     }
 
+    return try await reportWithoutProof(goals, induction)
+  }
+
+  /// Records in the summary which sizes, constants and properties the proof covers.
+  private func recordScope() {
+    summary.symbolicSizes = system.symbolicSizes
+    summary.conditions = system.conditions
+    summary.leftOut = system.leftOut
+    summary.fixed = system.fixedConstants + system.fixedTypes
+    summary.derived = system.derivedConstants
+  }
+
+  /// Attempts the induction. If the induction asks for a search first, runs that search and returns nil.
+  private func proveOrSearch(
+    _ induction: GenericInduction, until end: ContinuousClock.Instant
+  ) async throws -> GenericInduction.Result? {
+    do {
+      return try prove(induction, until: end)
+    } catch is GenericInduction.SearchRequest {
+      if !needsLemma { summary.obstacles = [text(induction.pending!)] }
+      try await searchLonger(at: system.start)
+    } catch is GenericInduction.Hesitation {
+      if !needsLemma { summary.obstacles = [text(induction.pending!)] }
+      try await searchNextSizes()
+    }
+    return nil
+  }
+
+  /// Repeats lemma inference at fixed sizes until no lemma is rejected as false. This may increase `sizes`.
+  ///
+  /// - Returns: Whether a new lemma was found.
+  private func inferLemmas(at sizes: inout Sizes, _ induction: GenericInduction) async throws -> Bool {
+    let known = lemmas.map(\.name)
+    for iteration in 1... {
+      try await infer(at: sizes)
+      guard try rejectFalseLemmas(induction) else { break }
+      // At a very small size, inference keeps finding lemmas that are true only there. Move up to the model's sizes.
+      if iteration == 3 { sizes.merge(system.start, uniquingKeysWith: max) }
+    }
+    return lemmas.contains { !known.contains($0.name) }
+  }
+
+  /// Reports the smallest violation if a search finds one, and otherwise why the proof has failed.
+  private func reportWithoutProof(
+    _ goals: [GenericSystem.Claim], _ induction: GenericInduction
+  ) async throws -> ProofReport {
     // A violating run may need more nodes than the counterexample to induction has.
     for sizes in system.ladder where violation == nil { try await sample(at: sizes) }
     if violation != nil { return try await smallestViolation() }
@@ -229,7 +255,7 @@ final class AnySizeProof {
       throw CommandError(
         .usage, "\(chosen.title): there is nothing to prove for all sizes; add an Always or Step property")
     }
-    guard !system.openSizes.isEmpty else {
+    guard !system.symbolicSizes.isEmpty else {
       throw CommandError(
         .usage,
         """
@@ -244,9 +270,9 @@ final class AnySizeProof {
   /// refutes at once.
   private func searchNextSizes() async throws {
     try await searchLonger(at: system.start)
-    let larger = [1, 2].map { system.start.merging([system.openSizes[0]: $0], uniquingKeysWith: +) }
+    let larger = [1, 2].map { system.start.merging([system.symbolicSizes[0]: $0], uniquingKeysWith: +) }
     for sizes in larger where violation == nil { try await sample(at: sizes) }
-    if searched.contains(openPart(of: larger[1])) { try await searchLonger(at: larger[1]) }
+    if searched.contains(symbolicPart(of: larger[1])) { try await searchLonger(at: larger[1]) }
   }
 
   /// Searches for a run that violates a property, given the sizes of a counterexample to induction.
