@@ -1,9 +1,9 @@
 import DistCheck
 
-/// The availability of a quorum: the share of the time in which enough replicas are up, and the time until too few are.
+/// Quorum availability: the fraction of time that enough replicas are up, and the time until the quorum is lost.
 ///
-/// If replicas fail independently, the number that are up is binomial. Three replicas that are each up 99 % of the time
-/// then have a majority 99.97 % of the time. An outage that takes all of them at once can undo most of that gain.
+/// If replicas fail independently, the number that are up is binomial. If each of three replicas is up 99 % of the
+/// time, a majority is up 99.97 % of the time. An outage that takes them all down at once can undo most of that gain.
 ///
 /// Assumptions: times to failure and to repair are exponential, and replicas are repaired in parallel.
 ///

@@ -1,18 +1,18 @@
 import DistCheck
 
 /// The Byzantine generals with signed messages: a commander sends an order to his lieutenants. Loyal lieutenants have
-/// to obey the same order, although some of the generals are traitors, perhaps the commander himself.
+/// to obey the same order, even if some of the generals, possibly including the commander, are traitors.
 ///
 /// Lamport, Shostak and Pease, "The Byzantine Generals Problem", 1982, section 4. We use the same names. In algorithm
-/// SM(m) a lieutenant signs each new order that he receives, and sends it on. So a traitor cannot tell different things
-/// to different generals without their noticing it. That copes with m traitors among any number of generals. With fewer
-/// than m + 2 generals the problem is trivial. ``OralMessages`` needs 3m + 1.
+/// SM(m), a lieutenant signs and forwards each new order that he receives, so a traitor cannot send conflicting orders
+/// without being detected. The algorithm tolerates m traitors among any number of generals, whereas ``OralMessages``
+/// needs 3m + 1 generals. With fewer than m + 2 generals, the problem is trivial.
 ///
-/// Assumptions: every message arrives, and nobody can forge the signature of a loyal general. A traitor signs what he
-/// likes, sends it to whom he likes, and all traitors work together.
+/// Assumptions: every message arrives, and nobody can forge the signature of a loyal general. Traitors can sign any
+/// message, send it to anyone, and collude with each other.
 ///
-/// Rounds stand for the paper's timeouts: a message with r signatures counts in round r, and is ignored if it comes
-/// later. No bounds are needed.
+/// Rounds model the paper's timeouts: a message with r signatures is accepted in round r, and is ignored if it arrives
+/// later. The state space is finite without any extra bounds.
 struct SignedMessages<let n: Int, let m: Int>: Specification {
   var traitors = m
   /// The commander's orders arrive in the first round, and are then forwarded for m more rounds.

@@ -1,6 +1,6 @@
 import DistCheck
 
-// The replicas of `crdt.swift` and of the other replicated types, and the history by which their values are specified.
+// Replicas for `crdt.swift` and the other replicated types, and the update history that defines their expected values.
 
 /// A replicated data type, whether its replicas send states or operations.
 protocol ReplicatedType: Specification where State: ReplicatedState {

@@ -4,7 +4,7 @@ import java.io.*;
 import java.nio.file.*;
 import java.util.*;
 
-/** A log for distcheck: one JSON object a line, from any thread. */
+/** A log for distcheck: one JSON object per line, from any thread. */
 public final class EventLog {
   private final Writer file;
 

@@ -1,7 +1,7 @@
 import json, threading
 
 class EventLog:
-    """A log for distcheck: one JSON object a line, from any thread."""
+    """A log for distcheck: one JSON object per line, from any thread."""
 
     def __init__(self, path):
         self._file = open(path, "w", encoding="utf-8")

@@ -1,6 +1,6 @@
 use std::{fs::File, io, io::Write, path::Path, sync::Mutex};
 
-/// A log for distcheck: one JSON object a line, from any thread.
+/// A log for distcheck: one JSON object per line, from any thread.
 pub struct EventLog(Mutex<File>);
 
 impl EventLog {

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// A Log for distcheck: one JSON object a line, from any goroutine.
+// A Log for distcheck: one JSON object per line, from any goroutine.
 type Log struct {
 	mutex   sync.Mutex
 	encoder *json.Encoder // writes to the file, without a buffer

@@ -7,7 +7,7 @@ extension Checker {
   private static let statesDespiteGrowth: Int = 200_000
 
   /// Runs a search. If a collection seems to grow without bound and the user has set no limit, the search stops early.
-  /// An unfinished search names the collection.
+  /// If the search is incomplete and has no verdict, its result includes a remark that names the growing collection.
   func limitingGrowth<Failure>(_ search: (Checker) throws(Failure) -> CheckResult) throws(Failure) -> CheckResult {
     guard system.hasPooledValues, let growth = GrowthProbe.run(on: system) else { return try search(self) }
 

@@ -22,8 +22,8 @@ struct TracedFunction {
   private var copiedTaints: [Substring: String] = [:]
   private var prologue: [String] = []
   private var body: [String] = []
-  /// The LLVM value that holds the first taints that were used since `ce_tracing` was last updated. Nil if none of the
-  /// code emitted since then uses a byte.
+  /// The LLVM value that holds the taints of the first access to tainted bytes since `ce_tracing` was last updated.
+  /// Nil if no taint loads are waiting to be flushed to `ce_tracing`.
   private var touched: String?
   private var valueCount = 0
   private var passedBlocks: Set<Substring> = []

@@ -78,9 +78,10 @@ package final class FairnessConditions {
       recent.deallocate()
     }
 
-    /// The condition of an instance.
+    /// Returns the index of the fairness condition that applies to an action instance.
     ///
-    /// - Parameter number: Returns the condition for the bytes of an argument. It is called only on a cache miss.
+    /// - Parameter number: Maps the bytes of the parameters that identify the instance to a condition index. It is
+    ///   called only on a cache miss.
     @inline(__always)
     func condition(_ ordinal: Int, _ state: UnsafeRawPointer, _ number: ([UInt8]) -> Int) -> Int {
       for word in 0..<width { words[word] = 0 }

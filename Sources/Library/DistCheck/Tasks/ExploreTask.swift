@@ -128,7 +128,7 @@ struct ExploreTask: ModelTask {
     }
   }
 
-  /// The goal of the search that is asked for, if any.
+  /// The property or condition to search for, or nil if the request specifies neither.
   private func goal() throws(Event.Failure) -> PropertyTable.Predicate? {
     if let name = request.property {
       guard let property = system.properties.first(where: { $0.name == name }) else {
