@@ -102,7 +102,7 @@ public struct ExplanationReport: Sendable {
   }
 
   private func counted(_ reason: Reason, _ style: Style) -> [String] {
-    let note = reason.isIdle == true ? [style.yellow("      every property still holds without it")] : []
+    let note = reason.isIdle == true ? [style.yellow("      every property still holds without this condition")] : []
     let line = "    \(style.dim("line \(reason.line)")) \(reason.condition)"
     let cases = DistCheckReporting.counted(reason.evaluated, "case")
     if reason.failed == 0 { return [line, "      never the deciding condition in \(cases)"] + note }

@@ -11,7 +11,8 @@ struct InconclusiveHeadline {
       switch (report.isComplete, report.stopReason) {
       case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }:
         "a quantity could not be fully checked"
-      case (_, nil) where report.hasAnyMessages: "not everything could be decided with any number of messages"
+      case (_, nil) where report.hasAnyMessages:
+        "some properties could not be decided for an unbounded number of messages"
       case (true, nil): "not everything was checked"
       case (true, _): "\(stop) after all states had been explored"
       case (false, _): stop
@@ -24,8 +25,8 @@ struct InconclusiveHeadline {
   }
 
   private var nothingWrong: String {
-    guard let loss = report.loss else { return "nothing wrong in what was explored" }
-    return "nothing wrong in a lossy search (expected \(significant(loss.expectedOmissions)) states omitted)"
+    guard let loss = report.loss else { return "no problems found in the explored states" }
+    return "no problems found in a lossy search (expected \(significant(loss.expectedOmissions)) states omitted)"
   }
 
   private var stop: String {
@@ -39,10 +40,10 @@ struct InconclusiveHeadline {
     case .timeout: "stopped by --timeout"
     case .interrupt: "interrupted"
     case .memory where report.facts.plan.contains { $0.feature == SearchFeature.pooledValues.title }:
-      "ran out of memory (raise --memory; --spill helps with states, but not with their collections)"
+      "ran out of memory (raise --memory; --spill can move states to disk, but not the collections in them)"
     case .memory where report.hasAnyMessages: "ran out of memory (raise --memory)"
     case .memory: "ran out of memory (raise --memory, or use the disk with --spill)"
-    case .disk: "stopped because the disk failed"
+    case .disk: "stopped because of a disk error"
     case .constraint: "nothing was checked, as no initial state is within the state constraint"
     case .lossy, nil: "stopped"
     }

@@ -39,7 +39,7 @@ extension OutcomesReport {
     func add(_ rows: [[String]]) { lines += table(rows).map { "    \($0)" } }
     let knowsCosts = outcomes.goals.contains { $0.cost != nil }
     add(
-      [["goal", "first reached at depth"] + (knowsCosts ? ["messages until then"] : [])]
+      [["goal", "first reached at depth"] + (knowsCosts ? ["messages to reach it"] : [])]
         + outcomes.goals.map { goal in
           [goal.name, goal.depth.map { grouped($0) } ?? "never"] + (knowsCosts ? [goal.cost?.text ?? ""] : [])
         })

@@ -43,7 +43,7 @@ struct Remarks {
     }
 
     if let unfinished = report.unfinished {
-      warn("\(unfinished) was still running in some state when the search was stopped, so it was abandoned")
+      warn("\(unfinished) was still running when the search was stopped, so it was abandoned")
     }
     // A `Sometimes` property that no state satisfies has no trace.
     if report.verdict == .violated, report.counterexample == nil, let violatedProperty = report.violatedProperty,
@@ -60,8 +60,10 @@ struct Remarks {
     if report.verdict == .holds && report.facts.hasReducedCalls {
       note("the capacities of methods and services were not checked in the skipped states")
     }
-    enumerate(report.facts.mergedSteps, after: "merged into the step before")
-    enumerate(report.facts.coveredFields, after: "covering by late requests and unused faults")
+    enumerate(report.facts.mergedSteps, after: "merged into the preceding step")
+    enumerate(
+      report.facts.coveredFields,
+      after: "skipped states that differ only by having fewer late requests or more faults, for")
     enumerate(report.facts.deadFields, after: "dead fields (reset while their values cannot matter)")
     enumerate(report.facts.deadMessages, after: "dead messages (received at once, as they cannot matter)")
     remarks += report.reductionNotes.map { style.dim("--reduce: \($0)") }
@@ -192,7 +194,7 @@ extension Loss {
       }
     return [
       formula,
-      "at least one state was omitted with probability \(probability); states that are reachable only through "
+      "the probability that at least one state was omitted is \(probability); states that are reachable only through "
         + "omitted states are not counted",
     ]
   }

@@ -23,7 +23,7 @@ extension Report.Image {
     guard let changes else {
       return ["\(specification) does not allow this initial state:"] + lines.map { "  \($0.path): \($0.text)" }
     }
-    return ["\(specification) does not allow the last step, which it sees as:"] + changes.map { "  \($0.text(style))" }
+    return ["\(specification) does not allow the last step, which maps to:"] + changes.map { "  \($0.text(style))" }
   }
 
   public init(_ image: Refinement.Image) {

@@ -7,7 +7,7 @@ extension SimulationReport {
         (violatedProperty?.kind == .deadlock ? "deadlock" : "violates \"\(violatedProperty?.name ?? "")\"") + inWalk
       case .specificationError: "fails: \(fault?.message ?? "")" + inWalk
       case .inconclusive, .holds:
-        "inconclusive: nothing wrong in \(grouped(walks)) random \(walks == 1 ? "walk" : "walks")" + stopped
+        "inconclusive: no problems found in \(grouped(walks)) random \(walks == 1 ? "walk" : "walks")" + stopped
       }
     if verdict == .inconclusive {
       return "\(style.bold(model)): \(expectation.isMet ? found : style.yellow(found))"

@@ -10,7 +10,7 @@ struct TraceHint: Equatable {
   /// the user.
   static let deadlock: [TraceHint] = [
     TraceHint(
-      text: "if this state is a normal end, make the specification's mayStop return true for it:",
+      text: "if this state is a valid final state, make the specification's mayStop return true for it:",
       code: "func mayStop(_ s: State) -> Bool { <#all work is done#> }"),
     TraceHint(text: "to allow stopping in every state, add this to the model:", code: ".mayStopAnywhere()"),
   ]

@@ -119,7 +119,8 @@ extension VerificationReport.Ordering {
     if means == [.lines] { return "as in the log" }
     let names = means.map { means in
       switch means {
-      case .times: "times with a skew of \(skew.map { $0 == $0.rounded() && $0 < 1e15 ? "\(Int($0))" : "\($0)" } ?? "")"
+      case .times:
+        "timestamps with a clock skew of \(skew.map { $0 == $0.rounded() && $0 < 1e15 ? "\(Int($0))" : "\($0)" } ?? "")"
       case .spans: "parent spans"
       default: means.rawValue
       }

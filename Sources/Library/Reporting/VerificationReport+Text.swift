@@ -9,7 +9,7 @@ extension VerificationReport {
     }
 
     if rejection == nil, !isFull, let trace, let last = trace.steps.last {
-      let lead = verdict == .violated ? "The violating step may have been" : "The step before it was"
+      let lead = verdict == .violated ? "The violating step may have been" : "The preceding step was"
       lines.append("  \(lead) \(style.bold(last.title)):")
       lines += trace.presentation.namingAssertions(in: last.changes).prefix(6).map { "    " + $0.text(style) }
     }
@@ -45,7 +45,7 @@ extension VerificationReport {
 
   private var reason: String {
     // With several processes, more lines may have been read than checked.
-    let checked = "the best order explains \(counted(files.map(\.checked).reduce(0, +), "line"))"
+    let checked = "the best event order explains \(counted(files.map(\.checked).reduce(0, +), "line"))"
     let progress = ordering.means == [.lines] ? "the earlier lines match" : checked
     return switch stopReason {
     case "unchecked" where rejection != nil:
@@ -60,7 +60,7 @@ extension VerificationReport {
     case "unchecked": "the checked lines fit, but part of the log was not checked"
     case "time": "out of time; \(progress)"
     case "interrupt": "interrupted; \(progress)"
-    default: "not all orders were tried; \(progress)"
+    default: "not all event orders were tried; \(progress)"
     }
   }
 

@@ -76,7 +76,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   var drivers: Int = 1
 
   @Option(
-    help: "Report the driver as hanging if a reply takes longer than this. (default: 5s, and 30s for its first reply)",
+    help: "Treat the driver as hung if a reply takes longer than this. (default: 5s, and 30s for its first reply)",
     transform: { try TimeLimit($0, of: "--reply-timeout") })
   var replyTimeout: TimeLimit?
 

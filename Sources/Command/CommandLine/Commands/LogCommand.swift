@@ -29,7 +29,7 @@ struct LogCommand: AsyncParsableCommand, StateLimited {
   var tour = false
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
-  static let maxStatesHelp = "Refuse --tour for models with more states than this. (default: 2,000,000)"
+  static let maxStatesHelp = "With --tour, give up if the model has more states than this. (default: 2,000,000)"
 
   func validate() throws {
     if length < 1 { throw ValidationError("--length \(length): must be at least 1") }

@@ -30,7 +30,7 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   var strict = false
 
   @OptionGroup var shard: ShardOption<Self>
-  static let shardHelp = "Try only this shard's part of the changes."
+  static let shardHelp = "Try only the changes that are assigned to this shard."
 
   @OptionGroup var json: JSONFlag
 

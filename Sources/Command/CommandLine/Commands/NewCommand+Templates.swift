@@ -7,7 +7,7 @@ extension NewCommand.Style {
 
     /// A lock server: at most one client holds the lock.
     ///
-    /// Clients ask by message, the server grants by message, the network loses nothing but keeps no order.
+    /// Clients send requests, and the server sends grants. The network may reorder messages, but never loses them.
     /// The second model shows what happens when the server forgets whom it has granted the lock to.
     struct \(type)<let clients: Int>: Specification {
       typealias Client = ID<Clients, clients>
@@ -19,7 +19,7 @@ extension NewCommand.Style {
       struct State: Variables {
         var waiting = Client.Set()
         var holding = Client.Set()
-        /// What the server believes.
+        /// The client that holds the lock, as far as the server knows.
         var granted: Client? = nil
         var network = Network<8, Message>(.unordered)
       }

@@ -42,8 +42,8 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     name: .customLong("self-check"),
     help: ArgumentHelp(
       """
-      Instead of proving anything, compare the formulas with the compiled code, in this many reachable states and as \
-      many random ones.
+      Instead of proving anything, compare the formulas with the compiled code, in this many reachable states and \
+      the same number of random states.
       """,
       valueName: "states"))
   var comparedStates: Int?

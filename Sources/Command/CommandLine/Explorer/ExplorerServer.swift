@@ -38,7 +38,7 @@ struct ExplorerServer: Sendable {
       throw CommandError(.internalError, "port \(port): cannot be used; leave out --port to get a free one")
     }
     guard case .ip4(_, let port)? = await server.listeningAddress else {
-      throw CommandError(.internalError, "the server has no address")
+      throw CommandError(.internalError, "cannot determine the address of the explorer's web server")
     }
 
     ready("http://127.0.0.1:\(port)/\(secret)/")

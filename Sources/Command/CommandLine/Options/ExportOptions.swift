@@ -51,10 +51,10 @@ struct ExportOptions: ParsableArguments {
     completion: .file())
   var traceTo: String?
 
-  @Flag(help: "Show traces as sequence diagrams: what each process does, and messages as arrows.")
+  @Flag(help: "Show traces as sequence diagrams, with a column for each process and an arrow for each message.")
   var lanes = false
 
-  @Flag(help: "Print the problems found to standard error like a compiler does (FILE:LINE: error: …), for editors.")
+  @Flag(help: "Print problems to standard error in compiler format (FILE:LINE: error: …), for use in editors.")
   var problems = false
 
   /// The output file of each option that was given.

@@ -24,7 +24,7 @@ struct HistoryReadingOptions: ParsableArguments {
       "The initial value of registers, counters or accounts, in JSON or EDN.", valueName: "value"))
   var initial: String?
 
-  @Option(help: ArgumentHelp("Whether each value is a key-value pair: pairs or none.", valueName: "kind"))
+  @Option(help: ArgumentHelp("Whether values are key-value pairs (pairs) or have no key (none).", valueName: "kind"))
   var keys: String?
 
   @Option(
@@ -59,7 +59,7 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     name: .customLong("error"), parsing: .singleValue,
     help: ArgumentHelp(
-      "What an error message that contains this text means: \(Self.meanings).", valueName: "text=meaning"),
+      "How to interpret error messages that contain this text: \(Self.meanings).", valueName: "text=meaning"),
     transform: { text in
       guard let sign = text.lastIndex(of: "="), let meaning = ErrorMeaning(rawValue: String(text[sign...].dropFirst()))
       else { throw ValidationError("write TEXT=MEANING, where MEANING is one of \(Self.meanings)") }
@@ -100,7 +100,7 @@ struct HistoryReadingOptions: ParsableArguments {
       throw ValidationError("--field \(text): write FIELD=NAME, where FIELD is one of \(Self.fieldNames)")
     }
     for name in acknowledged where !ReadingOptions.functionNames.contains(name) {
-      throw ValidationError("--ignore-reply \(name): unknown function; name one such as add or remove")
+      throw ValidationError("--ignore-reply \(name): unknown function; use a name such as add or remove")
     }
 
     let known = ReadingOptions.functionNames

@@ -28,7 +28,7 @@ struct ShowOption: ParsableArguments {
   @Option(
     name: .customLong("show"), parsing: .singleValue,
     help: ArgumentHelp(
-      "In traces, show only the Show value with this name. Repeatable.",
+      "In traces, print only the value of the Show declaration with this name. Repeatable.",
       valueName: "name"))
   var names: [String] = []
 }

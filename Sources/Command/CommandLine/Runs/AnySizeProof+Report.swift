@@ -28,10 +28,10 @@ extension AnySizeProof {
 
     if needsLemma {
       summary.obstacles.append(
-        "if no run reaches the state before that step, exclude it with a lemma: Inductive(\"…\") { s in … }")
+        "if no run reaches the state before that step, exclude that state with a lemma: Inductive(\"…\") { s in … }")
     }
     if let name = promising.first {
-      summary.obstacles.append("\"\(name)\" may be provable alone: add --property \(name.shellWord)")
+      summary.obstacles.append("\"\(name)\" may be provable on its own: add --property \(name.shellWord)")
     }
   }
 
@@ -41,7 +41,7 @@ extension AnySizeProof {
       let tests = gap.branch.map { "\($1) at \(URL(filePath: $0.file).lastPathComponent):\($0.line)" }
       let branch = tests.isEmpty ? "" : ", in the branch where the condition is " + tests.joined(separator: " and ")
       let advice =
-        "it may be false at a large size, so search one with -D"
+        "it may be false at a larger size, so use -D to check a larger model"
         + (gap.hasCountsOrSums ? ", or write a lemma that relies less on counting" : "")
       return
         "Z3 could not decide for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
@@ -122,7 +122,7 @@ extension AnySizeProof {
     }
 
     if system.hasCapacities { report.notes.append("networks and sets of values have unlimited capacity in this proof") }
-    if system.hasConstraint { report.notes.append("no step is taken from a state outside the constraint") }
+    if system.hasConstraint { report.notes.append("the proof ignores steps from states outside the state constraint") }
     return report
   }
 }

@@ -125,7 +125,7 @@ struct ModelRunner: Sendable {
     _ program: URL, _ task: Request.Task, about model: Model?, deadline: SpecificationProcess.Deadline? = nil,
     progress: @escaping (Event) -> String = { _ in "" }
   ) async throws -> [Event] {
-    if case .prove = task { precondition(file.isForProofs, "this build may lack the lemmas") }
+    if case .prove = task { precondition(file.isForProofs, "a proof needs a build that includes the lemmas") }
 
     let subject = "\(file.path)\(model.map { ": \($0.name)" } ?? "")"
     let process = SpecificationProcess(program: program, subject: subject)

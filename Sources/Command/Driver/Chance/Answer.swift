@@ -38,7 +38,7 @@ struct Answer: Sendable {
       refusal = "a time bound or a quantile needs a rate on every action"
     } else if loaded.allMarks.contains(.idle) && question.kind == .sum && question.bound == nil && labels.goal == nil {
       refusal =
-        "the sum has no definite end, because a run may stop or continue when only faults are enabled; add a goal"
+        "the total is ambiguous, because a run may either stop or continue when only faults are enabled; add a goal"
     } else {
       do { try solve() } catch { refusal = Self.reason(error) }
     }
@@ -48,7 +48,7 @@ struct Answer: Sendable {
     switch refusal {
     case .impossibleCondition: "no run reaches the `given:` condition"
     case .undefinedRatio:
-      "the average is undefined: its denominator (`per:`, or else time) is negative or can stop growing forever"
+      "the average is undefined: its denominator (`per:`, or time by default) is negative or may stop growing"
     case .mixedSigns:
       """
       rewards of both signs are supported only for a finite sum in a model without nondeterminism; compute the \

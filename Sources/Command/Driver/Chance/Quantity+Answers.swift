@@ -41,7 +41,7 @@ extension Quantity {
     }
     if isWidened && loaded.allMarks.contains(.outside) {
       notes.append(
-        "runs can leave the state constraint, so the interval allows for anything that could happen after that")
+        "runs can leave the state constraint, so the interval covers every possible continuation of those runs")
     }
 
     // A scheduler that avoids the unexplored states might do better by entering them.
@@ -53,13 +53,14 @@ extension Quantity {
     }
 
     if let limit, !isNarrow {
-      notes.append("\(limit); this is the interval so far")
+      notes.append("\(limit); showing the interval so far")
     } else if answers.contains(where: \.isBoundedByCondition) {
       notes.append("only bounds are known, since the probability of the `given:` condition depends on the scheduler")
     } else if !isWidened, effort.exactWork > 0, all.contains(where: { $0.exact == nil && !$0.isInfinite }),
       !loaded.isContinuous || question.bound == nil
     {
-      notes.append("the exact fraction is expensive to compute, so an interval is shown; use --exact to get it")
+      notes.append(
+        "the exact fraction is expensive to compute, so an interval is shown; use --exact to compute it anyway")
     } else if !isWidened && !isNarrow {
       notes.append("the interval is wider than requested, because of rounding errors")
     }

@@ -42,7 +42,7 @@ package struct CompiledLibrary: Sendable {
     else {
       throw CommandError(
         .internalError,
-        "\(folder.path): the library that specifications are compiled against is not here; "
+        "\(folder.path): the library that specifications are compiled against is missing; "
           + "build it with swift build --product DistCheckArchive, or set DISTCHECK_LIBRARY to its folder")
     }
     self.modules = modules

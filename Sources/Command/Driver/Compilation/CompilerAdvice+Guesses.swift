@@ -138,7 +138,7 @@ extension CompilerAdvice {
   private static func guessedNetworkMember(_ error: CompilerMessage) -> Advice? {
     if error.text.hasPrefix("type 'Transport' has no member"), !error.code.declares("Transport") {
       return Advice(
-        "for messages in any order, write .unordered, and for messages in order, .fifo; either can be followed by "
+        "write .unordered if messages can be reordered, or .fifo if they arrive in order; either can be followed by "
           + ".losing and .duplicating, as in .unordered.losing")
     }
 
@@ -165,7 +165,7 @@ extension CompilerAdvice {
       guard kind.hasPrefix("."), error.text.contains("'AddressedMessage'"), let type = error.quoted.dropLast().last,
         let message = code.type(named: type), code.members(of: message).contains(String(kind.dropFirst()))
       else { return nil }
-      return Advice("On needs the type in front of the case: write \(message.name)\(kind)", at: call)
+      return Advice("On needs the enum's name before the case name: write \(message.name)\(kind)", at: call)
     }
 
     let options = (rest ?? "").replacing(",", with: ", ").replacing(":", with: ": ")

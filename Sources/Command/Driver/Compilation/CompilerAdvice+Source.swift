@@ -75,7 +75,7 @@ extension CompilerAdvice {
     let code = error.code
     if ["s", "me"].contains(name), error.isInProgram {
       return Advice(
-        "s and me exist only in the closures of statements: put the code into Line(\"…\") { s, me in … }, and branch "
+        "`s` and `me` exist only inside a statement's closure: put the code in Line(\"…\") { s, me in … }, and branch "
           + "with If({ me in … }) { … }")
     }
 
@@ -98,7 +98,7 @@ extension CompilerAdvice {
       let sign = (0..<error.index - 1).last(where: { ["=", "("].contains(code[$0]) }),
       code[sign + 1] == "Network"
     else { return nil }
-    return Advice("a network needs to know how it delivers messages: Network<…>(.unordered), or Network<…>(.fifo)")
+    return Advice("specify how the network delivers messages: Network<…>(.unordered), or Network<…>(.fifo)")
   }
 
   private static func expressionAsSize(_ error: CompilerMessage) -> Advice? {
@@ -110,7 +110,7 @@ extension CompilerAdvice {
 
   private static func infixFormula(_ error: CompilerMessage) -> Advice? {
     guard error.line.contains(/[})] (?:until|weakUntil|release) \w/) else { return nil }
-    return Advice("until, weakUntil and release are functions: until(f, g)")
+    return Advice("`until`, `weakUntil` and `release` must be called as functions: until(f, g)")
   }
 
   // MARK: Closures
@@ -120,7 +120,7 @@ extension CompilerAdvice {
     guard error.code[error.index] == "}", error.code[error.index + 2] == "{",
       ["else", "then", "or", "reply", "timeout", "until", "listed"].contains(label)
     else { return nil }
-    return Advice("the label of a closure needs a colon: } \(label): {")
+    return Advice("add a colon after the closure's label: } \(label): {")
   }
 
   private static func missingEffect(_ error: CompilerMessage) -> Advice? {
@@ -257,7 +257,7 @@ extension CompilerAdvice {
     }
 
     if subject == "Int", ["Action", "Line"].contains(error.code[error.index]) {
-      return Advice("Int has too many values to try them all; give a range, as in for: 0..<3")
+      return Advice("Int has too many values to enumerate; give a range, as in for: 0..<3")
     }
     return Advice(
       "a type after for:, the keys of a Map and the elements of a Subset need a finite type, such as Bounded<0, 9>, "

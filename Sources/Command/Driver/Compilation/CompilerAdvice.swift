@@ -12,7 +12,7 @@ enum CompilerAdvice {
       /this guard is not followed by an effect/:
         needsEffect,
       /value of type '\w*KeyPath<.*, Store<.*' to expected argument type '.*WatchedStore</:
-        "a Watch needs a store that keeps its changes: WatchedStore<Key, keys, Value, capacity, history>",
+        "a Watch needs a store that keeps a history of its changes: WatchedStore<Key, keys, Value, capacity, history>",
       /value of type '\w*KeyPath<.*, (?:Watched)?Store<.*' to expected argument type '.*(?:Service|Method)</:
         "to call a store, use its api method: write to: \\.\(field).api",
       /generic type '(?:Method|Service)' specialized with too few/:
@@ -22,7 +22,7 @@ enum CompilerAdvice {
       """,
       /generic type '(?:Watched)?Store' specialized with too few/:
         """
-      \(field) needs its sizes: Store<Key, keys, Value, capacity>, or WatchedStore<Key, keys, Value, capacity, \
+      \(field) needs size arguments: Store<Key, keys, Value, capacity>, or WatchedStore<Key, keys, Value, capacity, \
       history>
       """,
       /generic type '(?:Network|Log|Queue|Bag|ValueSet)' specialized with too few/:
@@ -53,16 +53,16 @@ enum CompilerAdvice {
       /explicit 'return' statement in the body of result builder 'ProgramBuilder/:
         "in a program, use the statements Return(), Break() and Continue() instead of Swift's keywords",
       /'Me<.* has no dynamic member '\w+' using key path/:
-        "me has only id and the fields of the locals; use s for the shared state, and me.locals to call a method",
+        "`me` has only `id` and the local variables; use `s` for the shared state, and me.locals to call a method",
       /through dynamic lookup property: subscript is get-only/:
         """
-      a process's locals can be changed only by its own program, through me; move any field that others change into \
-      the shared state
+      a process's locals can be changed only by its own program, through `me`; if other code changes a field, \
+      move it into the shared state
       """,
       /to expected argument type 'WritableKeyPath<.*Processes</:
         "Role takes a key path to the field of the state that holds its processes: Role(\\.writer) { … }",
       /overlapping accesses to 's'/:
-        "s is used here while a part of it is being changed; copy the value that you need first: let value = s.field",
+        "`s` is read here while part of it is being modified; first copy the value that you need: let value = s.field",
       /cannot convert value of type '(?:Int|Double|Bounded<.*>)' to .* type 'Fraction'/:
         """
       weights, rates, rewards and times are fractions: declare var p: Fraction = 0.1, or write Fraction(n) or \
@@ -76,7 +76,7 @@ enum CompilerAdvice {
       /cannot assign value of type 'Int' to type 'Bounded</:
         "convert the Int with Bounded(number); a number that is out of range is then reported as an error on this line",
       /'ID<[^']*>'\)? conform to 'Comparable'|operator '[<>]=?' cannot be applied to two .*'(?:\([^']*)?ID</:
-        "identities have no order; compare their numbers instead, as in a.index < b.index",
+        "identities have no order; compare their indices instead, as in a.index < b.index",
     ]
   }
 

@@ -14,7 +14,8 @@ struct IsolatedStatements {
   private static let effectClosing: String = " /*distcheck effect*/ }"
   /// The error message for a statement outside any program, where the compiler cannot infer the statement's types.
   static let strayMessage = "this statement is not part of a program"
-  private static let vagueMessage = "the arguments do not fit this statement; check its key paths and closures"
+  private static let vagueMessage =
+    "the arguments do not match this statement's parameters; check its key paths and closures"
 
   /// The declarations that the wrappers use.
   static let support = """

@@ -104,7 +104,7 @@ package struct SpecificationFile: Sendable {
         let name = String(file.name.dropLast(".swift".count))
         let isOriginal = (try? Installation.names(in: "Specs", suffix: ".swift").contains(name)) ?? false
         let advice =
-          "; to copy a file of the catalogue with its companions, run: distcheck new NAME --from \(isOriginal ? name : "ORIGINAL")"
+          "; to copy a catalogue specification with its companion files, run: distcheck new NAME --from \(isOriginal ? name : "ORIGINAL")"
         throw CommandError(
           error.status == .usage ? .notASpecification : error.status,
           "\(place): \(error.message)" + (isCatalogued && error.message.hasSuffix("no such file") ? advice : ""))

@@ -25,7 +25,7 @@ struct StatementSyntax {
       + "{ s, me in request } reply: { s, me, target, reply in … } timeout: { s, me in … }, "
       + "omitting any parts that you do not need",
     "Either": "Either { statements } or: { statements }, or Either { Branch { statements }; Branch { statements } }",
-    "ForEach": #"ForEach("name", \.collection, as: \.cursor) { statements }, with a local of the type Cursor"#,
+    "ForEach": #"ForEach("name", \.collection, as: \.cursor) { statements }, with a local variable of type Cursor"#,
     "Handle":
       #"Handle("name", \.method) { s, me, request in reply }, or Handle("name", \.method, into: \.local, concurrency:) "#
       + "{ statements }, in the role of the method's targets",
@@ -44,7 +44,7 @@ struct StatementSyntax {
     "Serve": "Serve outside the Role, or Handle or Answer inside it",
     "Steps": #"Steps("name", of: \State.field) { statements }"#,
     "Watch": #"Watch("name", \.store, into: \.cache) { s, me, event in … } listed: { s, me, oldCache in … }, "#
-      + "with a WatchedStore and a local of its type Cache",
+      + "with a WatchedStore and a local variable of that store's Cache type",
     "While": #"While({ me in condition }) { statements }, or While("name", { s, me in condition }) { statements }"#,
   ]
 

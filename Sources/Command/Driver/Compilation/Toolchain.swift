@@ -60,7 +60,7 @@ package struct Toolchain: Sendable {
   func mismatch(withVersion found: String?) -> String? {
     guard let built = library.compilerVersion, let found, built != found else { return nil }
     return "distcheck was built with \(built), but \(compiler.path) is \(found); "
-      + "put that toolchain first on PATH, or build distcheck again with ./install"
+      + "put the toolchain that built distcheck first on PATH, or build distcheck again with ./install"
   }
 
   /// The flags that swiftc would add, for running its frontend directly.

@@ -56,13 +56,13 @@ package struct ShardReader {
 
   private mutating func read(_ json: JSON?, at source: String) throws(Refusal) {
     let unreadable = Refusal(
-      status: .notASpecification, message: "\(source): this line is not output of distcheck --shard --json")
+      status: .notASpecification, message: "\(source): this line was not written by distcheck --shard --json")
     guard let json, json["schema"].integer == Report.schema, let number = json["shard"]["number"].integer,
       let shard = json["shard"]["of"].integer.flatMap({ Shard(number: number, count: $0) })
     else { throw unreadable }
     if let earlier = closings[shard] {
       throw Refusal(
-        status: .usage, message: "\(source): shard \(shard) appears twice; it also ends at \(earlier.source)")
+        status: .usage, message: "\(source): shard \(shard) appears twice; the other copy ends at \(earlier.source)")
     }
 
     guard json["kind"].string == "shard" else {

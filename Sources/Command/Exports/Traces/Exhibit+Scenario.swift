@@ -9,7 +9,7 @@ extension Exhibit {
       if index > 0 { lines.append("  \(step.title.swiftLiteral)") }
       if index == trace.loop {
         lines.append(
-          "  // \(index == trace.steps.count - 1 ? "It stops here forever." : "The rest repeats forever.")")
+          "  // \(index == trace.steps.count - 1 ? "The system stops here forever." : "The rest repeats forever.")")
       }
     }
     return lines + ["}"] + trace.modifiers + (outcome.map { [".expects(\($0))"] } ?? [])

@@ -90,7 +90,7 @@ extension Ledger {
       switch self {
       case .nightly: "nightly models are checked only with --nightly"
       case .onlyProved: "models marked .onlyProved() are for distcheck prove"
-      case .notNamed: "--model names other models"
+      case .notNamed: "--model selects other models"
       case .firstModelOnly: "without --model, -D applies only to the first model"
       case .anotherShard: "another shard does this part of the job"
       case .anotherRank: "the first rank reports the results"
@@ -101,7 +101,7 @@ extension Ledger {
         "with any number of messages, only Always, Step and Sometimes properties that do not read the network are checked"
       case .fewestFaults: "--fewest-faults does not check Sometimes properties"
       case .startsLater: "--from does not check Sometimes properties"
-      case .notSelected: "the model's .checking(…) names other properties"
+      case .notSelected: "the model's .checking(…) selects other properties"
       case .scenario: "a scenario is only a single execution"
       case .notReached: "no process reaches the assertion"
       case .endedByViolation: "the search ended at a violation"

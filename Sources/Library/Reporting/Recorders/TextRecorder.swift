@@ -206,7 +206,7 @@ public final class TextRecorder: Recorder {
     for property in report.properties where property.kind == .sometimes {
       guard let trace = property.trace else {
         if options.witnesses.contains(property.name) && property.verdict == .holds {
-          write("    there was no time to find a path to \"\(property.name)\"")
+          write("    time ran out while looking for a path to \"\(property.name)\"")
         }
         continue
       }

@@ -48,7 +48,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   @OptionGroup var shard: ShardOption<Self>
   static let shardHelp = """
-    Check only this shard's part of the models or of a sweep. With --lossy, every shard checks all models, each with a \
+    Check only the models or sweep values in this shard. With --lossy, every shard checks all models, each with a \
     different hash function.
     """
 

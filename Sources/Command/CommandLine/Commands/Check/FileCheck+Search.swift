@@ -117,7 +117,7 @@ extension FileCheck {
 
   private func noteMissingTables(_ report: Report) {
     // A search can end in an initial state, before the transition cache is turned on.
-    let absence = report.depth > 1 ? "scenarios and the search for quantities do not use it" : nil
+    let absence = report.depth > 1 ? "it is not available for scenarios or for computing quantities" : nil
     guard let obstacle = report.facts.tables == nil ? absence : report.facts.tables?.obstacle else { return }
     let extent = report.facts.tables?.states ?? 0 > 0 ? "turned off" : "not used"
     Terminal.complain(

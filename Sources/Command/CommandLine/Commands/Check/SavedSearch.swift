@@ -78,7 +78,9 @@ struct SavedSearch {
 
     for note in notes where note.hasPrefix("--spill=") && !head.isDistributed {
       let spill = note.dropFirst("--spill=".count)
-      if access("\(spill)/states", F_OK) != 0 { return .other("its spilled files are not in \(spill)") }
+      if access("\(spill)/states", F_OK) != 0 {
+        return .other("the checkpoint's spill files are missing from \(spill)")
+      }
     }
     return .same(generatedStates: head.generatedStates)
   }
@@ -99,7 +101,7 @@ struct SavedSearch {
     throw FileError(
       path,
       reason: "belongs to user \(status.st_uid) and has mode \(String(status.st_mode & 0o7777, radix: 8)); "
-        + "resuming would run the specification that it names, so pass --trust only if you trust it")
+        + "resuming would run the specification that it names, so pass --trust only if you trust its author")
   }
 
   static func notes(_ file: SpecificationFile, _ model: ModelRunner.Model, _ options: CheckCommand) -> [String] {

@@ -66,7 +66,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     lines += difference("properties", first.properties.map(\.name), second.properties.map(\.name))
     lines += difference("quantities", first.quantities.valueLines(.plain), second.quantities.valueLines(.plain))
     let states = try await self.states(old, new)
-    lines += states ?? ["there are too many states to compare them"]
+    lines += states ?? ["there are too many states to compare"]
 
     let title = Terminal.outputStyle.bold(new.compiled.model.name)
     Terminal.print(lines.isEmpty ? "\(title): the same, \(second.finding)" : "\(title):")

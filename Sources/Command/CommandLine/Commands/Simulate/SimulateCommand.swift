@@ -52,13 +52,13 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   @Option(help: "With --strategy pct, the number of times that a walk changes priorities. (default: 3)")
   var changePoints: Int?
 
-  @Flag(help: "Do not restart swarm walks from states with rare values that earlier walks have found.")
+  @Flag(help: "Start every swarm walk from an initial state, never from a rare state that an earlier walk found.")
   var independentWalks: Bool = false
 
   @OptionGroup var threads: ThreadsOption
 
   @OptionGroup var shard: ShardOption<Self>
-  static let shardHelp = "Take only this shard's part of the walks. Each shard uses a different seed."
+  static let shardHelp = "Run only this shard's share of the walks. Each shard uses a different seed."
 
   @Flag(help: "Show how long walks were, how they ended, and how often each action was enabled and taken.")
   var statistics = false

@@ -74,7 +74,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   var separate = false
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
-  static let maxStatesHelp = "Stop if more states than this fit the log. (default: 1,000,000)"
+  static let maxStatesHelp = "Stop if the number of states that match the log exceeds this limit. (default: 1,000,000)"
 
   @OptionGroup var timeout: TimeoutOption<Self>
   static let timeoutHelp = "The time limit, such as 90s, 5m or 2h."
