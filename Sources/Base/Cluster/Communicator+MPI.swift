@@ -19,7 +19,9 @@ extension Communicator {
     library path: String, _ own: Introduction, isInterrupted: @escaping () -> Bool = { false },
     abandon: @escaping Abandon
   ) throws(ClusterError) -> Communicator {
-    guard let patience else { throw ClusterError("DISTCHECK_MPI_PATIENCE: must be from 1 to 86400 seconds", code: 64) }
+    guard let patience else {
+      throw ClusterError("DISTCHECK_MPI_PATIENCE: must be between 1 and 86400 seconds", code: 64)
+    }
     let library = try MPILibrary(path: path)
     let launch = Launch.current
 

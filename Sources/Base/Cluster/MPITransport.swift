@@ -30,7 +30,7 @@ final class MPITransport: RankTransport {
       library.rank(MPILibrary.world, &rank) == 0, library.size(MPILibrary.world, &size) == 0
     else { throw ClusterError("\(library.version) cannot be started") }
     guard provided >= MPILibrary.threadSerialized else {
-      throw ClusterError("\(library.version) was built without threads; distcheck needs MPI_THREAD_SERIALIZED")
+      throw ClusterError("\(library.version) was built without thread support; distcheck needs MPI_THREAD_SERIALIZED")
     }
     self.rank = Int(rank)
     self.size = Int(size)

@@ -9,7 +9,8 @@ extension JSON {
 extension JSON: Decodable {
   public init(from decoder: any Decoder) throws {
     guard let decoder = decoder as? JSONDecoder else {
-      throw DecodingError.dataCorrupted(.init(codingPath: decoder.codingPath, debugDescription: "not from JSON"))
+      throw DecodingError.dataCorrupted(
+        .init(codingPath: decoder.codingPath, debugDescription: "expected a JSON decoder"))
     }
     self = decoder.json
   }

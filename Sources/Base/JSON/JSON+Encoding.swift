@@ -12,7 +12,8 @@ extension JSON {
 extension JSON: Encodable {
   public func encode(to encoder: any Encoder) throws {
     guard let encoder = encoder as? JSONEncoder else {
-      throw EncodingError.invalidValue(self, .init(codingPath: encoder.codingPath, debugDescription: "not for JSON"))
+      throw EncodingError.invalidValue(
+        self, .init(codingPath: encoder.codingPath, debugDescription: "expected a JSON encoder"))
     }
     encoder.node.value = self
   }

@@ -83,7 +83,7 @@ package final class GrowthProbe {
     // A nested field may be private, which reflection cannot detect. Warn that the suggested constraint could not read
     // it.
     let access = advice != nil && field.name.contains(".") ? " (which cannot read private fields)" : ""
-    return "\(field.name) seems to grow without end: it was still growing after \(depth - 1) steps; "
+    return "\(field.name) seems to grow without bound: it was still growing after \(depth - 1) steps; "
       + "limit it with a guard, or with a state constraint\(access)\(advice.map { ": \($0)" } ?? "")"
   }
 }

@@ -42,7 +42,7 @@ struct LateRequestSurvey {
     let cost =
       tenths >= 15
       ? "multiply the number of states by \(tenths / 10).\(tenths % 10)"
-      : "pile up, \(most) or more at once, and each can double the number of states"
+      : "pile up (at least \(most) at a time), and each can double the number of states"
     return [
       "late requests to \(names.sorted().joined(separator: ", ")) \(cost): make fewer calls that return before all "
         + "replies arrive, or see Calls.md for when a search can drop late requests"

@@ -282,7 +282,7 @@ package final class SymmetryCheck {
       Flaw(
         place: partName,
         message: "\(subject) is not symmetric: swapping \(describe(exchange)) \(effect); treat all identities alike "
-          + "(without their index, next, previous or order), or remove \(name(exchange)) from `interchangeable`")
+          + "(do not use their index, next, previous or order), or remove \(name(exchange)) from `interchangeable`")
     }
 
     if let old = before.isWithinConstraint, after.isWithinConstraint == !old {

@@ -250,7 +250,7 @@ final class PartNumbers {
     }
 
     let number = values[part].add(state)
-    EngineBug.require(number >> parts[part].bits.count == 0, "the number of a value does not fit the bits of its part")
+    EngineBug.require(number >> parts[part].bits.count == 0, "a value's ID is too large for its bit field")
     byteCount.add(values[part].bytesPerValue + 8 * projectionCount + 24 * imageCount, ordering: .relaxed)
     if counters != 0 { parts[part].counters[number] = counters }
     for projection in 0..<projectionCount {
@@ -333,17 +333,19 @@ final class PartNumbers {
   /// Checks that no two parts share a bit, and that a sample of each part's values has consistent numbers and keys.
   func checkInvariants() {
     let allBits = (0..<partCount).reduce(into: ce_numbers()) { $0.formUnion(parts[$1].bits) }
-    EngineBug.require(allBits.count == (0..<partCount).reduce(0) { $0 + parts[$1].bits.count }, "two parts share a bit")
+    EngineBug.require(
+      allBits.count == (0..<partCount).reduce(0) { $0 + parts[$1].bits.count },
+      "the bit fields of two parts of the state overlap")
     for projection in 0..<projectionCount {
       let bits = (0..<partCount).compactMap { shares[projection * partCount + $0]?.bits.low }
-      EngineBug.require(bits.reduce(0, |) == bits.reduce(0, &+), "two parts share a bit of a projection")
+      EngineBug.require(bits.reduce(0, |) == bits.reduce(0, &+), "two parts of the state overlap in a projection key")
     }
 
     var state = example
     for part in 0..<partCount {
       for number in stride(from: values[part].count - 1, through: 0, by: -1 - values[part].count / 8) {
         write(number, of: part, to: &state)
-        EngineBug.require(values[part].number(in: state) == number, "a value has two numbers")
+        EngineBug.require(values[part].number(in: state) == number, "the same value was assigned two IDs")
         for projection in 0..<projectionCount {
           let stored = keys(of: number, of: part)[projection]
           EngineBug.require(

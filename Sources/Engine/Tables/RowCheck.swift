@@ -10,10 +10,10 @@ struct RowCheck {
 
   func checkIndex() {
     let index = UnsafeBufferPointer(start: tables.index, count: 1 << tables.indexBits)
-    EngineBug.require(index.contains { $0.row == 0 }, "the index of rows is full")
+    EngineBug.require(index.contains { $0.row == 0 }, "the transition cache's row index is full")
     for slot in index where slot.tag != 0 || slot.row != 0 {
       let found = withUnsafePointer(to: tables) { ce_find_row($0, slot.tag) }
-      EngineBug.require(slot.tag != 0 && found != 0, "a row cannot be found in the index")
+      EngineBug.require(slot.tag != 0 && found != 0, "a cache row is missing from the row index")
       guard case let tag = RowTag(word: slot.tag), !tag.isOfPattern else { continue }
       let row = Row(word: slot.row)
       requireInUse(tables.pattern(of: row).words)
@@ -39,10 +39,11 @@ struct RowCheck {
       let edge = tables.pattern(of: row)[edge: number]
       let list = instances(ofEdge: row.body + number)
       let dimension = (list.known & ~known).trailingZeroBitCount
-      EngineBug.require(edge.number == number, "the edges of a row are out of order")
-      EngineBug.require(dimension < tables.partCount + tables.usedProjectionCount, "an edge has an unknown dimension")
-      EngineBug.require(list.known == known | 1 << dimension, "an edge has the wrong known dimensions")
-      EngineBug.require(edge.position == tables.position(of: dimension), "an edge reads the wrong dimension")
+      EngineBug.require(edge.number == number, "the edges of a cache row are out of order")
+      EngineBug.require(
+        dimension < tables.partCount + tables.usedProjectionCount, "a cache edge has an unknown dimension")
+      EngineBug.require(list.known == known | 1 << dimension, "a cache edge has the wrong mask of known dimensions")
+      EngineBug.require(edge.position == tables.position(of: dimension), "a cache edge reads the wrong dimension")
       EngineBug.require(
         !list.isEmpty && list.allSatisfy { $0.action < code.actions.count },
         "an edge has no action instances, or refers to an unknown action")
@@ -58,13 +59,15 @@ struct RowCheck {
       guard outcome.kind == CE_STEP else { return }
       requireInUse(tables.address(ofStep: stepCount, in: row))
       let step = tables.address(ofStep: stepCount, in: row).load(as: ce_step.self)
-      EngineBug.require(step.action == outcome.action && step.change.count > 0, "a step does not belong to its outcome")
+      EngineBug.require(
+        step.action == outcome.action && step.change.count > 0, "a cached step is empty or belongs to the wrong action")
       stepCount += 1
     } question: {
       EngineBug.require($0.predicate < code.predicates.count, "a cache row refers to an unknown predicate")
     }
     let header = tables.pattern(of: row).header
     EngineBug.require(
-      stepCount == header.stepCount && outsideCount == header.outsideCount, "a row miscounts its outcomes")
+      stepCount == header.stepCount && outsideCount == header.outsideCount,
+      "the counts in a cache row's header do not match its contents")
   }
 }

@@ -44,7 +44,7 @@ struct SplitList {
     var length = 0
     for index in 0..<split.elementCount {
       for _ in 0..<bytes[split.counts &+ index] {
-        EngineBug.require(length < split.capacity, "a split list overflows")
+        EngineBug.require(length < split.capacity, "a list in the transition cache has exceeded its capacity")
         (list + length &* split.stride).copyMemory(from: split.elements + index, byteCount: split.elementSize)
         length &+= 1
       }

@@ -11,15 +11,15 @@ package final class TableComparison {
     case splitLists = "the elements of a set"
     /// Permuting a state is the same as permuting each of its parts, and all symmetric states have the same
     /// representative.
-    case images = "the images of a state under symmetry"
+    case images = "the symmetric permutations of a state"
     /// An instance behaves the same in all states that agree on the dimensions of its row. Counters are renumbered part
     /// by part.
-    case steps = "the steps of a state"
+    case steps = "the steps enabled in a state"
     /// The cached counts equal the number of steps that each action has in the state.
     case counts = "the number of enabled instances"
     /// A projection's key and a class together identify one change, and the tallies of a state contain the classes of
     /// all its steps.
-    case classes = "how a step changes what a property reads"
+    case classes = "how a step affects the fields that a property reads"
     /// A property has the same value in all states with the same key for its projection (the bytes that it reads).
     case answers = "the value of a property"
   }

@@ -63,7 +63,7 @@ struct ValueTable {
 
   /// Gives a new value the next number. The table must have room.
   mutating func add(_ state: UnsafePointer<UInt64>) -> Int {
-    EngineBug.require(count < capacity, "a table of values overflows")
+    EngineBug.require(count < capacity, "a value table in the transition cache is full")
     for k in words.indices { values[count * words.count + k] = state[words[k].index] & words[k].mask }
     count += 1
     let grows = 2 * count > slots[0]

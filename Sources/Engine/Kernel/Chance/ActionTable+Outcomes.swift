@@ -188,7 +188,7 @@ extension ActionTable {
     specificationFailure(
       """
       it has a rate, but its transport duplicates messages with an unknown probability; use a transport that does \
-      not duplicate, and use a random draw to send the copy
+      not duplicate messages, and use a random draw to decide whether to send a second copy
       """
     )
   }

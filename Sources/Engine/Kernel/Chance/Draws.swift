@@ -30,7 +30,7 @@ package struct Draws {
   @inlinable @inline(__always)
   package func begin() {
     if !own.pointee.isOpen {
-      specificationFailure("a random draw is only allowed in an effect, from a Chance that is a field of the state")
+      specificationFailure("a random draw is only allowed in an effect, and must use a Chance stored in the state")
     }
   }
 

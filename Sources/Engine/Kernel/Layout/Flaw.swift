@@ -21,7 +21,7 @@ package struct Flaw: Equatable {
     let found = if case .replaced(let before, _) = change.kind { before } else { "its content" }
     return Flaw(
       place: "state",
-      message: "\(change.path): \(found) is not a valid value of its type; something has written its bytes directly")
+      message: "\(change.path): \(found) is not a valid value of its type; its memory was overwritten directly")
   }
 
   package static func notDeterministic(_ place: String) -> Flaw {
@@ -41,7 +41,7 @@ package struct Flaw: Equatable {
   package static func wrongReduction(_ reason: String) -> Flaw {
     Flaw(
       place: "distcheck",
-      message: "the analysis for --reduce missed that \(reason); this is a bug in distcheck, unless the "
+      message: "the analysis for --reduce failed to detect that \(reason); this is a bug in distcheck, unless the "
         + "specification is not deterministic; check without --reduce", namesState: true)
   }
 

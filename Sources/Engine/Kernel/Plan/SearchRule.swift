@@ -51,7 +51,7 @@ package struct SearchRule: Sendable {
   private static let anyMessages: [SearchRule] = [
     SearchRule(
       [.anyMessages], with: [.chance, .pooledValues], .refuses,
-      "code with random draws or Swift collections cannot be analysed for its use of the network"),
+      "network access cannot be analysed in code that uses random draws or Swift collections"),
     SearchRule(
       [.fewestFaults, .distribution, .depthFirst, .selfCheck, .minimization, .sieve, .tables]
         + SearchFeature.reductions,
@@ -59,10 +59,10 @@ package struct SearchRule: Sendable {
       "a search with any number of messages has its own way of selecting and caching steps"),
     SearchRule(
       [.lossyStorage, .spilling, .checkpoints, .fullStorage, .compactStorage], with: [.anyMessages], .refuses,
-      "a search with any number of messages has its own store, which is in memory"),
+      "a search with any number of messages uses its own in-memory state store"),
     SearchRule(
       [.view, .temporalProperties, .quantities, .lateRequests], with: [.anyMessages], .turnsOff,
-      "a search with any number of messages only finds out which states are reachable"),
+      "a search with any number of messages only determines which states are reachable"),
   ]
 
   private static let strategies: [SearchRule] = [
@@ -74,8 +74,8 @@ package struct SearchRule: Sendable {
       [.depthFirst], with: [.distribution], .refuses, "the ranks of a distributed search work level by level"),
     SearchRule(
       [.lossyStorage, .selfCheck, .minimization] + SearchFeature.reductions, with: [.distribution], .refuses,
-      "no process of a distributed search sees all states"),
-    SearchRule([.threads], with: [.depthFirst], .refuses, "a depth-first search has one thread"),
+      "each process in a distributed search sees only some of the states"),
+    SearchRule([.threads], with: [.depthFirst], .refuses, "a depth-first search is single-threaded"),
     SearchRule(
       [.lossyStorage, .spilling, .checkpoints, .fullStorage, .compactStorage], with: [.depthFirst], .refuses,
       "a depth-first search has its own store, which keeps the depth of each state"),
@@ -127,16 +127,18 @@ package struct SearchRule: Sendable {
 
   private static let checks: [SearchRule] = [
     SearchRule(
-      [.temporalProperties], with: SearchFeature.reductions, .refuses, "a reduced search checks no temporal properties",
+      [.temporalProperties], with: SearchFeature.reductions, .refuses,
+      "a reduced search cannot check temporal properties",
       advice: "add --safety to leave them out, or drop --reduce"),
     SearchRule(
-      [.temporalProperties], with: [.depthFirst], .turnsOff, "a depth-first search checks no temporal properties"),
-    SearchRule([.temporalProperties], with: [.lossyStorage], .turnsOff, "a lossy search checks no temporal properties"),
+      [.temporalProperties], with: [.depthFirst], .turnsOff, "a depth-first search cannot check temporal properties"),
+    SearchRule(
+      [.temporalProperties], with: [.lossyStorage], .turnsOff, "a lossy search cannot check temporal properties"),
     SearchRule(
       [.temporalProperties], with: [.spilling], .limits,
       "temporal properties are checked only while all states are in memory"),
-    SearchRule([.quantities], with: [.fewestFaults], .refuses, "--fewest-faults computes no quantities"),
-    SearchRule([.quantities], with: [.distribution], .refuses, "--distributed computes no quantities"),
+    SearchRule([.quantities], with: [.fewestFaults], .refuses, "--fewest-faults cannot compute quantities"),
+    SearchRule([.quantities], with: [.distribution], .refuses, "--distributed cannot compute quantities"),
     SearchRule(
       [.minimization], with: [.lossyStorage] + SearchFeature.reductions, .refuses,
       "the simplest counterexample may be among the paths that the search leaves out"),
@@ -154,14 +156,14 @@ package struct SearchRule: Sendable {
       "reducing calls needs an in-memory, breadth-first search in a single process"),
     SearchRule(
       [.mergedCalls, .covering], with: [.fewestFaults, .selfCheck, .temporalProperties, .quantities, .minimization],
-      .turnsOff, "the check needs every execution"),
+      .turnsOff, "the requested check has to explore every execution"),
     SearchRule([.mergedCalls, .covering], in: .possibility, "the property has to be checked from every state"),
     SearchRule(
       [.mergedCalls, .covering], in: .expectedError, "a reduced search might miss the expected overflow of a Method"),
     SearchRule(
       [.covering], with: [.lossyStorage], .turnsOff, "skipping covered states needs full states, not just their hashes"),
     SearchRule(
-      [.sieve, .tables], with: [.mergedCalls, .covering], .turnsOff, "reducing calls changes the successors"),
+      [.sieve, .tables], with: [.mergedCalls, .covering], .turnsOff, "call reduction changes a state's successors"),
   ]
 
   private static let shortcuts: [SearchRule] = [
@@ -172,11 +174,11 @@ package struct SearchRule: Sendable {
       [.lateRequests], with: [.view] + SearchFeature.reductions, .turnsOff,
       "the other reductions assume that no request is dropped"),
     SearchRule(
-      [.lateRequests], in: .reductionRequested, "the analysis of --reduce assumes that no request is dropped"),
+      [.lateRequests], in: .reductionRequested, "the analysis for --reduce assumes that no request is dropped"),
     SearchRule([.lateRequests], with: [.fewestFaults], .turnsOff, "the fault budget changes from search to search"),
     SearchRule(
       [.lateRequests], in: .exactExpectation,
-      "the model expects exact counts or an evaluation error, which this could change"
+      "the model expects exact counts or an evaluation error, and dropping requests could change either"
     ),
 
     SearchRule([.sieve, .tables], with: [.depthFirst], .refuses, "a depth-first search does not work level by level"),
@@ -189,7 +191,7 @@ package struct SearchRule: Sendable {
     SearchRule([.sieve, .tables], with: [.view], .turnsOff, "the view has to be applied to every successor state"),
     SearchRule(
       [.sieve], with: [.erasure, .lateRequests, .chance], .turnsOff,
-      "the filter does not support roles, ghost fields or random draws"),
+      "guard filtering cannot handle roles, ghost fields or random draws"),
     SearchRule(
       [.tables], with: [.deadFields, .deadMessages], .turnsOff,
       "dead values have to be removed from every successor state"),
@@ -201,6 +203,8 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.tables], with: [.symmetry], if: .temporalProperties, .turnsOff,
       "checking temporal properties under symmetry needs the permutation of each step"),
-    SearchRule([.tables], with: [.sieve], .refusesExplicitRequests, "a search uses only one of the two at a time"),
+    SearchRule(
+      [.tables], with: [.sieve], .refusesExplicitRequests,
+      "a search uses either the transition cache or the guard filter, but not both"),
   ]
 }

@@ -48,11 +48,11 @@ struct Confirmation {
     if let record = moves(to: finding, reordering: false)?.first(where: \.duplicates)?.message {
       let message = system.layout.networks[Int(record[0])].list.element.value(at: Array(record.dropFirst()))
       return "the execution needs a duplicate of \(message), which \(limit) does not allow; "
-        + "allow duplicates to see it, or raise the network's capacity if the protocol can send the copies itself"
+        + "allow duplicates to get a trace, or raise the network's capacity if the protocol can send the copies itself"
     }
     if moves(to: finding, reordering: true) != nil {
       return "the execution needs messages to be lost or reordered in a way that \(limit) does not allow; "
-        + "use .unordered.losing.duplicating to see it"
+        + "use .unordered.losing.duplicating to get a trace"
     }
     return
       "the execution could not be replayed; it may need more messages in flight than the network's capacity or a guard allows"

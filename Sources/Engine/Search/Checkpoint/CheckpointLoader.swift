@@ -33,7 +33,7 @@ final class CheckpointLoader<Store: SavedStore> {
     guard !hasLiveness || nextPeriodicCheck > 0 else {
       throw reader.damaged("the time of the next liveness check is missing")
     }
-    counters.isAcyclicSoFar = try reader.readNumber("the flag for an acyclic graph", atMost: 1) == 1
+    counters.isAcyclicSoFar = try reader.readNumber("the flag that marks the graph as acyclic", atMost: 1) == 1
 
     if system.hasPooledValues { try PooledContent.restoreAll(from: &reader) }
     try store.restore(from: &reader)
@@ -76,7 +76,9 @@ final class CheckpointLoader<Store: SavedStore> {
         throw FileError(reader.path, reason: "there is not enough memory to load it")
       }
       let entry = try reader.read()
-      guard mayBe(entry: entry, ofDepth: depth) else { throw reader.damaged("a level has the invalid state \(entry)") }
+      guard mayBe(entry: entry, ofDepth: depth) else {
+        throw reader.damaged("a search level contains the invalid state \(entry)")
+      }
       cursor.address.pointee = entry
       cursor.commit()
     }
@@ -114,7 +116,7 @@ extension CheckpointReader {
       var action = ActionCoverage()
       action.taken = try readNumber("the number of times an action was taken", atMost: counters.generatedStates)
       action.enabled = try readNumber("the number of times an action was enabled", atMost: action.taken)
-      action.newStates = try readNumber("the number of new states of an action", atMost: action.taken)
+      action.newStates = try readNumber("the number of new states found by an action", atMost: action.taken)
       counters.coverage.append(action)
     }
     guard counters.coverage.reduce(system.initialStates.count, { $0 &+ $1.taken }) == counters.generatedStates else {

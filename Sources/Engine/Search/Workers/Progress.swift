@@ -22,8 +22,8 @@ public struct Progress {
     case growing = "making room for more states"
     case spilling = "moving states to disk"
     case merging = "looking up new states on disk"
-    case choosingTrees = "choosing how states are kept"
-    case goingOver = "going over to whole states"
+    case choosingTrees = "optimising state compression"
+    case goingOver = "switching to uncompressed storage"
   }
 }
 

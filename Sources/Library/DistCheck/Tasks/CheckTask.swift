@@ -90,7 +90,7 @@ struct CheckTask: ModelTask {
 
   private func symmetric() throws(Event.Failure) -> TransitionSystem {
     if plain.interchangeable.isEmpty {
-      throw .usage("--symmetry: \(target.entry.name) declares nothing interchangeable")
+      throw .usage("--symmetry: \(target.entry.name) declares no interchangeable types")
     }
     do { return try plain.symmetric() } catch { throw target.failure(error) }
   }
@@ -254,7 +254,7 @@ struct CheckTask: ModelTask {
         .inconclusive, "the search stopped before it had found all minimal combinations of faults", model: model)
     }
     if system.lateRequests != nil && !report.expectation.isMet && expectation.withoutCounts.mismatches(result).isEmpty {
-      report.expectation.mismatches.append("the expected counts may apply only with --keep-late-requests")
+      report.expectation.mismatches.append("to reproduce the expected counts, you may need --keep-late-requests")
     }
 
     if model.hasAnyMessages && report.verdict == .holds && report.isOpen {

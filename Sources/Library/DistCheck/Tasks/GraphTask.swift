@@ -22,7 +22,7 @@ struct GraphTask: ModelTask {
     guard diagram.nodes.count <= request.maxNodes else {
       let count = grouped(diagram.nodes.count)
       throw .inconclusive(
-        "\(count) different states are too many to draw; merge them with --by, or use a smaller model")
+        "the graph has \(count) states, too many to draw; merge them with --by, or use a smaller model")
     }
 
     let legend = request.showsActions ? "; green: enables, red: disables" : ""

@@ -95,7 +95,7 @@ extension TransitionSystem {
   /// Notes for the report about rates that may not mean what the user expects.
   var rateNotes: [String] {
     actions.filter { $0.rate != nil && $0.takesMessage != nil }.map {
-      "identical messages count as one instance of \($0.name), so its rate applies to them only once"
+      "identical messages count as one instance of \($0.name), so extra copies do not increase its rate"
     }
   }
 }

@@ -15,7 +15,7 @@ struct ScenarioTask: ModelTask {
     let result = leavingEndlessEvaluations(after: .seconds(60)) { ScriptRun(script, in: system).result }
     if result.holds && script.lacksChecks {
       throw .specification(
-        .inconclusive, "the scenario's steps are possible, but its checks only work with its original sizes",
+        .inconclusive, "the scenario's steps are possible, but its checks cannot run after its sizes are changed",
         model: model)
     }
     if model.expectation != model.expectation.withoutCounts || !model.claims.isEmpty {

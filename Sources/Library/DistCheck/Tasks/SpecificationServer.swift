@@ -119,7 +119,7 @@ final class SpecificationServer {
       throw Refusal(
         code: 12, message: "no behaviour of the specification matches this event", data: .string(explanation))
     case .tooMany, .stopped:
-      throw Refusal(code: Status.inconclusive.rawValue, message: "too many states fit the events to keep them all")
+      throw Refusal(code: Status.inconclusive.rawValue, message: "there are too many candidate states to track")
     case .fails(let fault, let part):
       throw Refusal(code: Status.evaluationError.rawValue, message: "\(part): \(fault.message)")
     }

@@ -81,8 +81,8 @@ extension SpecificationProgram.LogEntry {
       throw .specification(
         .notASpecification,
         sizes.isEmpty
-          ? "\(name) has the sizes \(names); return them from sizes(_:), or set them with -D"
-          : "\(name) has the sizes \(names), but sizes(_:) returns \(counted(sizes.count, "value"))")
+          ? "\(name) has the size parameters \(names); return them from sizes(_:), or set them with -D"
+          : "\(name) has the size parameters \(names), but sizes(_:) returns \(counted(sizes.count, "value"))")
     }
 
     for (sizeName, size) in zip(sizeNames, sizes) where size < 1 {

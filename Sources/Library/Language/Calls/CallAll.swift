@@ -154,7 +154,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
   call.sortsReplies = answers.exists && size > 1 && MemoryLayout<Reply>.size > 0
 
   if !deduplicates && answers.exists {
-    call.remark = "into: keeps only one reply per target; duplicate replies count only for until: and reply:"
+    call.remark = "into: keeps only one reply per target; duplicate replies affect only until: and the reply: closure"
   }
   if !call.awaitsReplies && (reply != nil || answers.exists || policy.timesOut) {
     call.remark = "with .count(0) the call does not wait for replies, so it receives none and never times out"

@@ -57,7 +57,7 @@ struct CallPolicy {
     [
       (hasTimeout && isEndless, "the timeout: closure never runs, because attempts: .max retries forever"),
       (reconnects && !timesOut, "reconnects: has no effect, because the call never times out; add attempts:"),
-      (replies == .toAnyAttempt && !retries, ".toAnyAttempt has no effect without a second attempt"),
+      (replies == .toAnyAttempt && !retries, ".toAnyAttempt has no effect, because the call is never retried"),
     ].filter(\.0).map(\.1)
   }
 }

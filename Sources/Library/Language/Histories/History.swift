@@ -136,7 +136,7 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     if outcomes.contains(where: { history.leads($0, to: outcome, untried: others) }) { return }
     outcomes.elements.removeAll { history.leads(outcome, to: $0, untried: others) }
     if outcomes.isFull {
-      specificationFailure("the History needs more than % outcomes; increase its capacity", capacity)
+      specificationFailure("the History has to track more than % possible outcomes; increase its capacity", capacity)
     }
     outcomes.insert(outcome)
   }

@@ -74,7 +74,7 @@ struct FiniteTransfer {
       if list.isOrdered { continue }
       // Unordered elements are sorted by their bytes, so the conversion must not change those bytes.
       guard list.element.size == other.element.size, haveSameBytes(old.source, new, count: list.element.size) else {
-        throw .init(reason: "its elements would be sorted differently as \(other.element.typeName)")
+        throw .init(reason: "its elements would change order when converted to \(other.element.typeName)")
       }
     }
   }

@@ -63,7 +63,7 @@ final class InertnessTest {
       }, &arguments)
 
     // Users never see this message: the error only makes the search restart without dropping requests.
-    if !isInTime { specificationFailure("a handler takes too long with a dropped request") }
+    if !isInTime { specificationFailure("a handler timed out while processing a dropped request") }
   }
 
   /// Runs the test for a state that has pooled values, and can therefore be copied only as bytes.

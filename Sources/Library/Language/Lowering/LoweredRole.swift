@@ -261,7 +261,7 @@ struct LoweredRole {
     for (offset, size) in declaration.locals where offset < 64 { table.pointee.sizes[offset] = size }
     for local in declaration.durable {
       guard let local, local.size == 0 || declaration.locals.contains(where: { $0 == local }) else {
-        throw refusal("durable: must list whole stored properties of the locals")
+        throw refusal("durable: must list stored locals, not computed properties or nested fields")
       }
       guard local.size > 0 else { continue }
       (table.pointee.isDurable + local.offset).update(repeating: 1, count: local.size)

@@ -53,14 +53,14 @@ extension SpecificationError: CustomStringConvertible {
     case .action(let name, _, let reason): "action \(name): \(reason)"
     case .fault(let fault): "the specification fails before its first step: \(fault.message)"
     case .nothingInterchangeable:
-      "the model asks for symmetry, but the specification declares nothing interchangeable"
+      "the model asks for symmetry, but the specification declares no interchangeable types"
     case .noSuchAction(let name): "the model sets the fairness of \"\(name)\", but there is no such action"
-    case .noSuchProperty(let name): "the model names \"\(name)\", but there is no such property"
+    case .noSuchProperty(let name): "the model refers to \"\(name)\", but there is no such property"
     case .noSuchFault(let name, let others):
       "there is no action with the fault \"\(name)\"; "
         + (others.isEmpty ? "no action is marked as a fault" : "declared faults: \(others.joined(separator: ", "))")
     case .noSuchParameter(let name, Fairness.caller):
-      "action \(name) is fair for each caller, but it does not answer any calls"
+      "action \(name) has .eachCaller fairness, but it does not answer any calls"
     case .noSuchParameter(let name, let parameter):
       "the fairness of action \(name) refers to parameter \(parameter), which does not exist; "
         + "parameters are numbered from 0"
@@ -73,7 +73,7 @@ extension SpecificationError: CustomStringConvertible {
     case .group(let name, let actions, let reason, _):
       "actions \(actions) cannot share the fairness group \"\(name)\": \(reason)"
     case .tooManyInstances(let name, _):
-      "action \(name) has more than \(groupedDigits(Fairness.mostInstances)) instances, too many to make each one fair"
+      "action \(name) has more than \(groupedDigits(Fairness.mostInstances)) instances, too many for .each fairness"
     }
   }
 }
@@ -275,7 +275,7 @@ extension TransitionSystem {
     }
 
     return search.found.map { type, reason in
-      "\(type) cannot be permuted: \(reason); allow its identities in any order, or check without symmetry"
+      "\(type) cannot be permuted: \(reason); make it accept its identities in any order, or check without symmetry"
     }
   }
 

@@ -187,7 +187,7 @@ struct Omissions {
     }
     all.append(
       Omission(
-        "a lease of \(store.name) that lasts without renewals", remedy: "expiry: .whenHolderIsDown",
+        "a lease of \(store.name) that stays valid without being renewed", remedy: "expiry: .whenHolderIsDown",
         at: subject.location
       ) { result in
         result.properties.contains { $0.kind == .temporal && $0.verdict == .holds }

@@ -147,7 +147,7 @@ struct ProgramGraph {
       }
       from.kind = .same(end, nil)
     case .alternative(_, let location):
-      throw refusal("a Branch must be directly inside an Either that has no or:", at: location)
+      throw refusal("a Branch must be directly inside an Either that has no or: closure", at: location)
     case .handler(_, let location): throw refusal(Self.misplacedHandler, at: location)
     case .longHandler(let step, _, _, _): throw refusal(Self.misplacedHandler, at: step.location)
     case .flaw(let reason, let location): throw refusal(reason, at: location)
@@ -217,7 +217,8 @@ struct ProgramGraph {
   ) throws(SpecificationError) {
     guard !step.isPlaced else {
       throw refusal(
-        "\"\(step.name)\" is used twice; return it from a function, and call that for each use", at: step.location)
+        "\"\(step.name)\" is used twice; create the step in a function, and call the function for each use",
+        at: step.location)
     }
     if let flaw = step.flaw { throw refusal("\"\(step.name)\": \(flaw)", at: step.location) }
     step.isPlaced = true

@@ -84,7 +84,7 @@ extension StoredProperty {
   fileprivate func isDefault(in given: UnsafeRawPointer, _ defaults: UnsafeRawPointer) throws(ConstantError) -> Bool {
     guard let isDefault = ValueComparison.areEqual(given + offset, defaults + offset, type) else {
       throw ConstantError(
-        name, "\(type) cannot be compared, so it is not known whether the model has changed the default")
+        name, "\(type) cannot be compared, so distcheck cannot tell whether the model overrides the default")
     }
     return isDefault
   }

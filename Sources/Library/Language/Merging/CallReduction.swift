@@ -56,7 +56,7 @@ final class CallReduction: CallReducing {
 
     // Privacy probes rely on a read of this memory trapping, so test that it does.
     let isReadable = forbiddenState.map { memory in unlessFailing { memory.base.load(as: UInt8.self) } != nil }
-    if isReadable != false { giveUp(because: "memory cannot be protected on this system") }
+    if isReadable != false { giveUp(because: "memory protection is not available on this system") }
   }
 
   deinit { forbiddenState?.release() }
@@ -318,7 +318,7 @@ final class CallReduction: CallReducing {
       return true
     }
 
-    giveUp(because: fault == nil ? "a trace could not be completed" : "the reduced search met an evaluation error")
+    giveUp(because: fault == nil ? "a trace could not be completed" : "the reduced search hit an evaluation error")
     return true
   }
 

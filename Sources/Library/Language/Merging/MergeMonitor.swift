@@ -25,7 +25,7 @@ struct Objections {
   /// Records the objection and restarts the search. Users never see the message of this failure.
   func raise(_ kind: Kind) -> Never {
     flags[kind.rawValue] = true
-    specificationFailure("the calls were reduced too far")
+    specificationFailure("the call reduction may have skipped a relevant state, so the search must restart")
   }
 }
 

@@ -82,7 +82,7 @@ final class RequestDrain {
           }, &arguments)
       }
     }
-    if !isInTime { specificationFailure("a handler takes too long with a late request") }
+    if !isInTime { specificationFailure("a handler timed out while processing a late request") }
   }
 
   private func runProbes(_ state: UnsafeRawPointer, _ before: UnsafeMutableRawPointer, _ after: UnsafeMutableRawPointer)
@@ -97,7 +97,7 @@ final class RequestDrain {
       if highest < firstFreshCounter && isInert(entry, upTo: highest, before, after) { continue }
 
       hasEffect[index] = true
-      specificationFailure("a late request was served too early")
+      specificationFailure("a late request that was assumed to have no effect may change the state")
     }
   }
 

@@ -53,7 +53,7 @@ struct Local<Value> {
   }
 
   @usableFromInline
-  var flaw: String? { fits ? nil : "the local must be a whole stored property of type \(Value.self)" }
+  var flaw: String? { fits ? nil : "the local must be a top-level stored property of type \(Value.self)" }
 
   @inlinable @inline(__always)
   var exists: Bool { offset >= 0 }

@@ -48,7 +48,8 @@ public enum ProgramBuilder<State, Identity: Finite, Locals: ValueVariables> {
   @_disfavoredOverload
   public static func buildExpression(_ part: some ProgramPart) -> Part {
     let steps = part.steps
-    return steps.statement as? Part ?? Part(.flaw("these Steps were declared for other processes", steps.location))
+    return steps.statement as? Part
+      ?? Part(.flaw("these Steps were declared for a different Processes type", steps.location))
   }
   public static func buildBlock(_ parts: Part...) -> Part { Part(.sequence(parts.map(\.node))) }
   public static func buildOptional(_ part: Part?) -> Part { part ?? buildBlock() }

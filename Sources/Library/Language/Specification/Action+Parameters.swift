@@ -173,7 +173,7 @@ struct Part<State, Value> {
   @inlinable @inline(__always)
   init(_ path: KeyPath<State, Value>) {
     guard let offset = MemoryLayout<State>.offset(of: path) else {
-      specificationFailure("a key path, such as that of each: or receiving:, must name a stored property of the state")
+      specificationFailure("a key path argument, such as each: or receiving:, must name a stored property of the state")
     }
     self.offset = offset
   }

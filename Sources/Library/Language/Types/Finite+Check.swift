@@ -34,7 +34,7 @@ extension Enumeration {
     let cases = Array(allCases)
     guard cases.count == values.count else {
       throw LayoutError(
-        "allCases of \(Self.self) lists \(cases.count) of its \(values.count) cases; an Enumeration must list all")
+        "allCases of \(Self.self) lists \(cases.count) of its \(values.count) cases; an Enumeration must list them all")
     }
     for (number, one) in cases.enumerated() where one.ordinal != number {
       throw LayoutError(

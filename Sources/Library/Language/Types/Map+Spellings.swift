@@ -84,7 +84,7 @@ extension Map where Value: ExpressibleByNilLiteral {
     self.init { (key: Key) -> Value in
       var found: Value? = .none
       for entry in entries where entry.0.ordinal == key.ordinal {
-        if case .some = found { specificationFailure("a map literal has the same key twice") }
+        if case .some = found { specificationFailure("a map literal contains a duplicate key") }
         found = .some(entry.1)
       }
       return found ?? Value(nilLiteral: ())

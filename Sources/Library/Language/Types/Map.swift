@@ -11,14 +11,14 @@ public struct Map<Key: Finite, let size: Int, Value> {
   /// Creates a map with the same value for every key.
   @inlinable @inline(__always) @_disfavoredOverload  // so that a trailing closure is not taken for the value
   public init(_ value: Value) {
-    if size != Key.count { specificationFailure("the Map has size %, but its number of keys is %", size, Key.count) }
+    if size != Key.count { specificationFailure("the Map has size %, but its key type has % values", size, Key.count) }
     storage = InlineArray(repeating: value)
   }
 
   /// Creates a map by computing a value for each key.
   @inlinable @inline(__always)
   public init(_ value: (Key) -> Value) {
-    if size != Key.count { specificationFailure("the Map has size %, but its number of keys is %", size, Key.count) }
+    if size != Key.count { specificationFailure("the Map has size %, but its key type has % values", size, Key.count) }
     storage = InlineArray { value(Key(uncheckedOrdinal: $0)) }
   }
 
@@ -103,7 +103,7 @@ extension Map: LayoutDescribing {
     try Key.checkOrdinals()
     let keys = try Key.values()
     guard size == keys.count else {
-      throw LayoutError("the Map has size \(size), but its number of keys is \(keys.count)")
+      throw LayoutError("the Map has size \(size), but its key type has \(keys.count) values")
     }
     return Layout(Self.self, .map(keys: keys, value: try Layout.of(Value.self)), domain: try Key.domain())
   }

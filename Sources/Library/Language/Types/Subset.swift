@@ -53,7 +53,9 @@ public struct Subset<Element: Finite>: BitwiseCopyable, Hashable {
   /// Checks that the elements fit into 64 bits. The compiler evaluates this check, so it costs nothing when it passes.
   @inlinable @inline(__always)
   static func checkSize() {
-    if Element.count > 64 { specificationFailure("a Subset has at most 64 possible elements, not %", Element.count) }
+    if Element.count > 64 {
+      specificationFailure("a Subset's element type can have at most 64 values, not %", Element.count)
+    }
   }
 
   // MARK: Elements
@@ -188,7 +190,7 @@ extension Subset: LayoutDescribing {
     try Element.checkOrdinals()
     let elements = try Element.values()
     guard elements.count <= 64 else {
-      throw LayoutError("a Subset has at most 64 possible elements, not \(elements.count)")
+      throw LayoutError("a Subset's element type can have at most 64 values, not \(elements.count)")
     }
     return Layout(typeName: "\(Self.self)", size: 8, stride: 8, kind: .subset(elements), domain: try Element.domain())
   }

@@ -26,7 +26,7 @@ class CollectionCoder<Values: Collection>: ValueCoder {
 
   override var assumption: String? {
     Values.SubSequence.self == Values.self
-      ? "is compared by its elements, and is indexed from 0 again after each step" : nil
+      ? "is compared by its elements, and its indices restart at 0 after each step" : nil
   }
 
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {

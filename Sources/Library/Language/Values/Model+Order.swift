@@ -21,7 +21,7 @@ extension Model {
     }) {
     case .independent: break
     case .sampled:
-      remark("independence of the iteration order of sets and dictionaries was tested only on a sample of the states")
+      remark("only a sample of the states was tested for dependence on the iteration order of sets and dictionaries")
     case .dependent(let fault):
       result.fault = fault
       result.verdict = .specificationError

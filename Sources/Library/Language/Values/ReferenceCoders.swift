@@ -63,7 +63,7 @@ final class ObjectCoder: KeepingCoder {
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
     let own: Any.Type = Swift.type(of: value.load(as: AnyObject.self))
     if own != type {
-      evaluationFailure("the state cannot hold an object of \(own) in a field of its superclass \(type)")
+      evaluationFailure("the state cannot hold an instance of \(own) in a field declared as its superclass \(type)")
     }
 
     let tag = PooledType.onlyTag

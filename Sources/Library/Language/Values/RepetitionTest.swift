@@ -21,7 +21,7 @@ final class RepetitionTest: Sendable {
 
   static let failureMessage: String = """
     its result depends on the iteration order of a Set or a Dictionary, or on a random number or the clock; \
-    iterate over `set.sorted()` or `dictionary.keys.sorted()`, or let a parameter such as `each: \\.set` choose
+    iterate over `set.sorted()` or `dictionary.keys.sorted()`, or pick an element with a parameter like `each: \\.set`
     """
 
   private let positiveSamples: Atomic<Int> = Atomic(0)
