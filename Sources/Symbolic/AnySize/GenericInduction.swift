@@ -77,7 +77,8 @@ package final class GenericInduction {
     validation = QueryValidation(sizes: system.smallSizes, isStopped: isStopped)
     for (text, (condition, place)) in system.obligations.sorted(by: { $0.key < $1.key })
     where try isPossible([system.premise, !condition], 5000) {
-      throw Refusal("a type that is used outside the state needs \(text); add an Assume that states this", at: place)
+      throw Refusal(
+        "a type that is used outside the state requires \(text); declare this condition with Assume", at: place)
     }
   }
 

@@ -66,16 +66,16 @@ package enum Reason {
     "it uses an index that can have more than 4,096 values; check the index against a small bound first"
   static let stray = "it may access memory out of bounds; use arrays and containers instead of unsafe pointers"
   static let foreign = "it reads a variable from another module; pass the value as a constant of the specification"
-  static let global = "it writes to a global variable; keep everything that changes in the state"
+  static let global = "it writes to a global variable; move the variable into the state"
   static let unboundedLoop =
-    "a loop has no small bound on its number of iterations; loop over a fixed range, and skip values with `where`"
+    "a loop may run for too many iterations; loop over a fixed range, and skip values with `where`"
   static let recursion =
     "its function calls are nested more than 200 deep; replace the recursion with a loop over a fixed range"
-  static let severalFunctions = "which closure it calls depends on the state; use `if` or `switch` instead"
+  static let severalFunctions = "it calls a different closure depending on the state; use `if` or `switch` instead"
   package static let tooLarge =
     "its formula is too large; use smaller capacities, or keep the result of a long calculation in the state"
   package static let transport =
-    "a network's transport differs from its transport in the first initial state; "
+    "a network's transport is not the same in every state; "
     + "make the transport a constant of the model"
 
   static func unknown(_ what: String) -> String {

@@ -100,7 +100,7 @@ final class Proof {
     try checkMemory()
     checkActions()
     if translation.constraint != terms.isTrue, outcomes.values.contains(where: \.isProved) {
-      result.notes.append("as in a search, a run ends when it leaves the state constraint")
+      result.notes.append("the proof, like a search, does not follow a run beyond the state constraint")
     }
 
     for (index, outcome) in outcomes.sorted(by: { $0.key < $1.key }) {
@@ -270,7 +270,9 @@ final class Proof {
       let error = "\(fault.place): \(fault.fault.message)"
       let exception =
         initialKnowledge == nil
-        ? "" : "; the proof does cover a step that fails only while changing a ghost field, in place or in its `update`"
+        ? ""
+        : "; however, the step is still covered if the error occurs only while a ghost field is being changed, "
+          + "either in place or in its `update`"
       let note =
         "a run reaches an evaluation error, and the proof treats the failing step as disabled: \(error)\(exception)"
       if !result.notes.contains(note) { result.notes.append(note) }

@@ -128,7 +128,8 @@ package final class Campaign {
       switch error {
       case .stopped: return false
       case .outOfBounds(let reason): session.coverage.endings[reason, default: 0] += 1
-      case .unchecked(let reason): session.coverage.unchecked = "a reply was not compared: \(reason)"
+      case .unchecked(let reason):
+        session.coverage.unchecked = "a reply was not compared with the specification: \(reason)"
       case .found, .failed:
         lock.withLock { failure = failure ?? (error, session, origin()) }
         isOver.store(true, ordering: .relaxed)
@@ -193,7 +194,7 @@ package final class Campaign {
     guard report.stopReason == nil else { return }
     if let judge = sessions[0].judge as? ModelJudge {
       try requireWeighted(among: system.actions.map(\.name))
-      guard followSources() else { return noteStop(during: "the scenarios and counterexamples") }
+      guard followSources() else { return noteStop(during: "the replay of scenarios and counterexamples") }
       // Reserve a quarter of the time for random walks.
       let whole = deadline
       if options.walks != 0 { deadline = whole.map { $0 - ($0 - .now) / 4 } }
@@ -214,7 +215,7 @@ package final class Campaign {
             "walk \(grouped(number + 1))", in: session,
             { () throws(Halt) in try session.walk(number, options) })
         else {
-          if count < .max || givesUpWaiting() || number == worker { noteStop(during: "the walks") }
+          if count < .max || givesUpWaiting() || number == worker { noteStop(during: "the random walks") }
           return
         }
         lock.withLock { report.walks += 1 }
@@ -244,8 +245,8 @@ package final class Campaign {
     }
 
     for (names, text) in [
-      (missed, "no execution was found in time for"),
-      (partial, "steps that are not enabled in this model were skipped in"),
+      (missed, "time ran out before an execution was found for"),
+      (partial, "some steps are not enabled in this model, and were skipped while replaying"),
     ] where !names.isEmpty {
       let shown = names.prefix(3).map { "\"\($0)\"" }.joined(separator: ", ")
       let more = names.count > 3 ? " and \(names.count - 3) more" : ""

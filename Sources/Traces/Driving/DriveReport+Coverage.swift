@@ -47,7 +47,8 @@ extension DriveReport {
     if !hidden.isEmpty { notes.append("hidden actions, which are never requested: \(hidden.joined(separator: ", "))") }
     stopReason = stopReason ?? all.lazy.compactMap(\.unchecked).first
     if isMapped, !system.results.isEmpty {
-      stopReason = stopReason ?? "Returns was not checked, because the replies are read by a log mapping"
+      stopReason =
+        stopReason ?? "the Returns declarations were not checked, because the replies are read by a log mapping"
     }
     guard stopReason == nil else { return }
 
@@ -85,7 +86,7 @@ extension DriveReport {
           + "to detect lost entries, make the map's values optional")
     }
     if isThin, !system.isThin {
-      notes.append("the driver lists its steps, so the actions of the specification were not used")
+      notes.append("the driver lists its own steps, so the actions of the specification were not used")
     }
 
     guard !isReplay else { return }
@@ -93,7 +94,7 @@ extension DriveReport {
       notes.append("disabled steps were not tested; to test them, add \"refuses\" to the driver's first reply")
     }
     for name in system.results.map(\.action) where isThin && !actions.contains(where: { $0.name == name }) {
-      stopReason = stopReason ?? "the driver never listed the action of Returns(\"\(name)\")"
+      stopReason = stopReason ?? "the driver never listed the action that Returns(\"\(name)\") refers to"
     }
     list("never reached") { index, property in
       isThin && property.kind == .sometimes && !all.contains { $0.reachedGoals.contains(index) }

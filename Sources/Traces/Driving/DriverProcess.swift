@@ -141,9 +141,9 @@ package final class DriverProcess: DriverConnection {
         if count > 0 {
           "end each reply with a newline"
         } else if hasAnswered {
-          "see --reply-timeout"
+          "to wait longer, raise --reply-timeout"
         } else {
-          "does it flush its output?"
+          "check that the driver flushes its output after each reply"
         }
       throw fail(
         .found(

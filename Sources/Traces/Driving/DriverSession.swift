@@ -53,7 +53,7 @@ final class DriverSession {
     if initials[initial] == nil { initials[initial] = system.plainInitial(initial).description }
 
     try exchange(Array(run.reset(to: initials[initial]!).utf8) + [10], "reset")
-    if reply.fields.refused != nil { throw .found(Finding(.refused, "the driver refuses the reset")) }
+    if reply.fields.refused != nil { throw .found(Finding(.refused, "the driver refused the reset request")) }
 
     if judge == nil {
       let isThin = system.isThin || reply.fields.steps != nil

@@ -150,7 +150,8 @@ final class ModelJudge: Judge {
 
   private func halt(_ error: EvaluationError, _ ending: (String) -> Halt = Halt.unchecked) -> Halt {
     system.renumber == nil
-      ? .evaluation(error) : ending("the specification fails once its counters grow: \(error.message)")
+      ? .evaluation(error)
+      : ending("the specification has an evaluation error at larger counter values: \(error.message)")
   }
 
   func canAsk(_ step: Step) throws(Halt) -> Bool {
@@ -394,7 +395,7 @@ final class ModelJudge: Judge {
   private static func halt(_ failure: LogFailure) -> Halt {
     switch failure {
     case .log(let error):
-      .malformed("the mapping cannot read its reply: \(error.path.isEmpty ? "" : "\(error.path): ")\(error.reason)")
+      .malformed("the mapping cannot read the reply: \(error.path.isEmpty ? "" : "\(error.path): ")\(error.reason)")
     case .mapping(let reason, _), .usage(let reason):
       .failed(.init(code: Status.notASpecification.rawValue, message: reason))
     case .fault(let error, _): .evaluation(error)

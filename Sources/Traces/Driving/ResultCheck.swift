@@ -29,7 +29,7 @@ final class ResultCheck {
       let decoders = result.parameters.compactMap(system.describeParameter).map { PlainDecoder($0.layout) }
       let elements = decoders.flatMap(\.layout.pooledTypes).filter(\.type.isCollection).map { $0.type.element() }
       guard decoders.count == result.parameters.count, elements.allSatisfy({ $0 != nil }) else {
-        throw Self.mistake(result, "every parameter must have a type that a state can contain")
+        throw Self.mistake(result, "every parameter must have a type that can be stored in the state")
       }
       guard system.isThin || system.actions.contains(where: { $0.name == result.action }) else {
         throw Self.mistake(
@@ -58,7 +58,8 @@ final class ResultCheck {
     guard let declaration = declared[step.actionHash] else {
       if reply.fields.result != nil {
         coverage.unchecked =
-          coverage.unchecked ?? "\(step.action) returned a result, but the specification has no Returns for it"
+          coverage.unchecked
+          ?? "\(step.action) returned a result, but the specification has no Returns declaration for that action"
       }
       return false
     }

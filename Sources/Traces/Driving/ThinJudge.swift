@@ -80,7 +80,7 @@ final class ThinJudge: Judge {
     guard reply.fields.hasSteps, reply.fields.steps.map(reply.kind) ?? .array == .array else {
       throw .malformed("with a thin specification, every reply must include a \"steps\" array")
     }
-    if reply.fields.refuses != nil { coverage.unchecked = "the driver lists its steps, so \"refuses\" is ignored" }
+    if reply.fields.refuses != nil { coverage.unchecked = "the driver lists its own steps, so \"refuses\" is ignored" }
 
     if known.count > 100_000 { known = [:] }
     offered.removeAll(keepingCapacity: true)

@@ -22,7 +22,7 @@ final class HistoryChecker {
   fileprivate static let nothingRead: String = "nothing was read, so the history has no results to check"
   private static let noBeginnings = "the file has only completions, and does not say when operations began"
   private static let noFinalRead =
-    "no read is marked as final, so nothing shows whether the replicas converge; mark the last reads with "
+    "no read is marked as final, so convergence of the replicas cannot be checked; mark the last reads with "
     + "\"final\": true or :final? true, or pass --field final=NAME"
 
   init(_ history: RecordedHistory) {

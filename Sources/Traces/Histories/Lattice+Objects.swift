@@ -7,20 +7,20 @@ extension Lattice {
     Entry(
       "sequential", "sequential consistency", "Lamport 1979",
       implies: ["causal-memory", "causal-convergence", "processor"],
-      "All operations have one total order that respects the program order of each process."),
+      "There is a total order of all operations that respects the program order of each process."),
     Entry(
       "causal-memory", "causal memory", "Ahamad et al. 1995", implies: ["causal", "pram"],
       "Each process sees all writes in its own order, in which causes come before their effects."),
     Entry(
       "causal-convergence", "causal convergence", "Bouajjani et al. 2017", implies: ["causal", "cache"],
-      "All writes have one total order, and a read returns the last write that causally precedes it."),
+      "All writes are totally ordered, and a read returns the last write that causally precedes it."),
     Entry(
       "causal", "causal consistency", "Bouajjani et al. 2017; Perrin et al. 2016",
       implies: ["read-your-writes", "monotonic-reads", "writes-follow-reads"],
       "Each read can be explained by some order of the operations that causally precede it."),
     Entry(
       "processor", "processor consistency", "Ahamad et al. 1993", implies: ["pram", "cache"],
-      "PRAM, and all processes see the writes of each key in the same order."),
+      "PRAM consistency holds, and all processes see the writes of each key in the same order."),
     Entry(
       "pram", "PRAM consistency", "Lipton, Sandberg 1988", implies: ["read-your-writes", "monotonic-reads"],
       "Each process sees the writes of each other process in the order in which they were issued."),
@@ -39,7 +39,7 @@ extension Lattice {
       "The reads of a key that are marked as final agree on the last write."),
     Entry(
       "read-your-writes", "read your writes", "Terry et al. 1994", implies: ["monotonic-writes"],
-      "A process sees what it has written."),
+      "A process always sees its own earlier writes."),
     Entry(
       "monotonic-reads", "monotonic reads", "Terry et al. 1994", implies: ["monotonic-writes"],
       "Once a process has seen a write, its later reads also see that write."),

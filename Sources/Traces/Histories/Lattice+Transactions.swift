@@ -32,7 +32,7 @@ extension Lattice {
     Entry(
       "strong-session-read-atomic", "strong session read atomic", "Biswas, Enea 2019",
       implies: ["read-atomic", "strong-session-monotonic-atomic-view"],
-      "Read atomic, and a transaction sees the earlier transactions of its process."),
+      "Read atomic isolation, where a transaction sees the earlier transactions of its process."),
     Entry(
       "strong-session-monotonic-atomic-view", "strong session monotonic atomic view", "Biswas, Enea 2019",
       implies: ["monotonic-atomic-view", "strong-session-read-committed"],
@@ -47,7 +47,7 @@ extension Lattice {
     Entry(
       "repeatable-read", "repeatable read", "Adya 1999: PL-2.99",
       implies: ["cursor-stability", "monotonic-atomic-view", "item-cut-isolation"],
-      "Serializability, except for predicate reads. Histories have none, so the two verdicts agree."),
+      "Serializability, except for predicate reads. Histories contain no predicate reads, so the verdict is the same."),
     Entry(
       "update-serializable", "update serializability", "Hansdah, Patnaik 1986; Adya 1999: PL-3U",
       implies: ["parallel-snapshot-isolation"],
@@ -75,7 +75,8 @@ extension Lattice {
       "Once a transaction has seen one write of another transaction, it sees all of them."),
     Entry(
       "cursor-stability", "cursor stability", "Adya 1999: PL-CS", implies: ["read-committed"],
-      "Read committed, and nobody writes a key between a transaction's read and its write of that key."),
+      "Read committed, where no other transaction writes a key between a transaction's read and its write of "
+        + "that key."),
     Entry(
       "item-cut-isolation", "item cut isolation", "Bailis et al. 2013", implies: [],
       "A transaction that reads a key twice gets the same value."),

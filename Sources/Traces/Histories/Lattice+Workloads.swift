@@ -80,5 +80,5 @@ extension Lattice {
     "unique-ids", "uniqueness of ids", "Jepsen", implies: [], "No id is returned twice.")
   private static let kafka = Entry(
     "kafka", "the order and durability of the log", "Kingsbury 2022", implies: [],
-    "Each record has one offset. None is lost or skipped, and each client moves forward.")
+    "Each record has one offset. No record is lost or skipped, and each client's offsets increase.")
 }

@@ -143,7 +143,9 @@ struct DerivedModel {
     if model(impliedBy).isHolding { return .holds }
     return .unknown(
       anomalies.gap
-        ?? "\(name) would follow from \(impliedBy), which could not be confirmed, and no violation was found")
+        ?? "no violation was found, but \(name) could not be confirmed, "
+        + "and neither could the stronger model \(impliedBy)"
+    )
   }
 }
 

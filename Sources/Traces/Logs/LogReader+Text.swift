@@ -34,7 +34,7 @@ extension LogReader {
       }
       let beginsAsEvent = eventKeys.first.map { plain[start...].starts(with: "\($0)=".utf8) } ?? false
       if beginsAsEvent || line.isUnfinished && !forms.isEmpty {
-        throw damage("it ends inside a quoted string", in: line)
+        throw damage("the line ends inside a quoted string", in: line)
       }
     }
 

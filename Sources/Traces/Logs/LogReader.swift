@@ -275,7 +275,7 @@ public final class LogReader {
         case .csv: "CSV"
         case .pattern, .envelope: "text"
         case .itf: "ITF"
-        case .openTelemetry: "OpenTelemetry's \(telemetry?.hasSpans == true ? "spans" : "logs"), sorted by time"
+        case .openTelemetry: "OpenTelemetry \(telemetry?.hasSpans == true ? "spans" : "logs"), sorted by time"
         }
       if !parts.contains(name) { parts.append(name) }
     }

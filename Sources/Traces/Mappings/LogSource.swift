@@ -158,7 +158,7 @@ package final class LogSource {
       return true
     }
     if failure == nil, reader.looksCut(record, isSkipped: isSkipped) {
-      noteCut(record, because: "it matches only the start of an earlier event")
+      noteCut(record, because: "it looks like a truncated copy of an earlier event")
       return true
     }
     guard record.doubt != nil || failure != nil else { return false }

@@ -21,14 +21,14 @@ extension LogVerification {
     for source in sources { addGaps(of: source, isAccepted: report.verdict == .accepted) }
     if let firstBlankLine {
       let text =
-        "the mapping gives no step or value for \(counted(blankLines, "line")), first at \(firstBlankLine); "
+        "the mapping gives no step or value for \(counted(blankLines, "line")), starting at \(firstBlankLine); "
         + "such a line matches one step of any action; to ignore it, call event.skip()"
       gaps.append((.unmappedLines, text))
     }
     report.notes += gaps.map(\.text)
 
     let duplicates = sources.flatMap(\.files).reduce(0) { $0 + ($1.reader?.duplicates ?? 0) }
-    if duplicates > 0 { report.notes.append("left out \(counted(duplicates, "record")) that the exporter sent twice") }
+    if duplicates > 0 { report.notes.append("ignored \(counted(duplicates, "record")) that the exporter sent twice") }
 
     if let possibleCause, report.verdict != .inconclusive {
       report.notes.append(possibleCause)
@@ -73,8 +73,10 @@ extension LogVerification {
     for line in lost where line.kind == .suspect { gaps.append((.missingLines, line.error.description)) }
     // Leave out a truncated last line here, because the report already mentions it next to the file's line counts.
     let damaged = lost.filter { $0.kind == .damaged && !$0.error.isCutOff }
-    for line in damaged.prefix(3) { gaps.append((.cutOff, "a damaged line was left out: \(line.error)")) }
-    if damaged.count > 3 { gaps.append((.cutOff, "\(source.name) has \(grouped(damaged.count)) damaged lines in all")) }
+    for line in damaged.prefix(3) { gaps.append((.cutOff, "a damaged line was skipped: \(line.error)")) }
+    if damaged.count > 3 {
+      gaps.append((.cutOff, "\(source.name) has \(grouped(damaged.count)) damaged lines in total"))
+    }
   }
 
   private func inconclusive(_ given: VerificationReport) -> VerificationReport {

@@ -178,7 +178,7 @@ final class ProcessVerification {
     let reached = events.unsentMessages.first { message in
       !frontier.contains { $0.event?.file == message.file && $0.event?.line ?? .max < message.line }
     }
-    return reached.map { "no line sends the message that \($0.file):\($0.line) receives" }
+    return reached.map { "the message received at \($0.file):\($0.line) has no matching send" }
   }
 
   private func noteOrder(of events: ConcurrentEvents, isRejected: Bool) {
@@ -199,10 +199,10 @@ final class ProcessVerification {
     defer { pass.draft.notes += notes }
     if let misplaced = events.firstMisplaced {
       notes.append(
-        "some lines are out of order within their process, first at \(misplaced.file):\(misplaced.line); "
+        "some lines are out of order within their process, starting at \(misplaced.file):\(misplaced.line); "
           + "they were sorted by their clocks"
           + (pass.follower.interpreter.remembersLines
-            ? ", but the mapping keeps state and read them in file order" : ""))
+            ? ", but the mapping is stateful and has already read them in file order" : ""))
     }
 
     guard events.isComplete else { return }
@@ -226,12 +226,14 @@ final class ProcessVerification {
     let unsent = events.unsentMessages
     let unreceived = events.unreceivedMessages
     if !unsent.isEmpty {
-      let text = "no line sends \(grouped(unsent.count)) of the received messages, so these do not constrain the order"
+      let text =
+        "no send was logged for \(grouped(unsent.count)) of the received messages, "
+        + "so they do not constrain the event order"
       pass.gaps.append((.missingLines, text + examples(unsent)))
     }
     if unreceived.count > 0, !hasSpans {
       notes.append(
-        "no line receives \(grouped(unreceived.count)) of the sent messages" + examples(unreceived.known))
+        "no delivery was logged for \(grouped(unreceived.count)) of the sent messages" + examples(unreceived.known))
     }
   }
 

@@ -34,6 +34,6 @@ package struct Refusal: Error {
   }
 
   static func ambiguous(_ name: some StringProtocol, quoting quote: String? = nil) -> Refusal {
-    Refusal("two types are called \(name); rename yours", quoting: quote)
+    Refusal("two types are called \(name); rename the one in your specification", quoting: quote)
   }
 }

@@ -232,7 +232,8 @@ final class Types {
       throw Refusal("== is not supported for a struct with a ghost field; compare the other fields individually")
     default:
       guard type.name == "()" || module.derives("Equatable", for: type) || module.comparesRawValues(type) else {
-        throw Refusal("\(type.name) has its own == or rawValue; let the compiler synthesise them")
+        throw Refusal(
+          "\(type.name) has its own == or rawValue, which is not supported; let the compiler synthesise them")
       }
       for case (_, let member?) in try members(of: type) { _ = try equatable(member) }
     }

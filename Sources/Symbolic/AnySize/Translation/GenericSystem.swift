@@ -251,7 +251,10 @@ package final class GenericSystem {
     for (assumption, element) in try declarations("assumptions") {
       machine.place = assumption.place
       guard element.unknowns.isEmpty else {
-        throw Refusal("assumptions that are declared in a loop are not supported; declare one that uses allSatisfy")
+        throw Refusal(
+          "assumptions that are declared in a loop are not supported; "
+            + "replace the loop with a single declaration that uses allSatisfy"
+        )
       }
       // The list of assumptions can depend on the sizes, so an assumption applies only at the sizes that declare it.
       let holds = try machine.pure { try machine.call(assumption["holds"]!).term }.result
@@ -277,7 +280,7 @@ package final class GenericSystem {
         guard let symbol = own?.symbol, symbol.name.hasPrefix("transport") else { return .yes }
         guard let new = value, new.literal != nil, transports.updateValue(new, forKey: symbol) ?? new == new else {
           throw Refusal(
-            "a network's transport is not always the same; give it a single, constant transport",
+            "a network's transport is not always the same; give the network a single, constant transport",
             at: value.flatMap { machine.placesOfTransports[$0] })
         }
         return .yes
@@ -304,7 +307,10 @@ package final class GenericSystem {
     let machine = property.machine
     machine.place = property.place
     guard element.unknowns.isEmpty, let holds = property["holds"] else {
-      throw Refusal("properties that are declared in a loop are not supported; declare one that uses allSatisfy")
+      throw Refusal(
+        "properties that are declared in a loop are not supported; "
+          + "replace the loop with a single declaration that uses allSatisfy"
+      )
     }
 
     func formula(_ states: Symbolic...) throws -> (holds: Term, isExact: Term) {

@@ -52,7 +52,7 @@ struct LibraryCall {
       case (_, "reversed"): "use last(where:), or loop forwards and keep the last match"
       case ("ID", "init"):
         "its result can depend on the order of identities; "
-          + "use the literal 0, or choose the identities with a for loop in initial"
+          + "use the literal 0, or choose the identities with a for loop in `initial`"
       case ("ID", _), (_, "ordinal"), (_, "first"), (_, "last"), ("Sequence", "min"), ("Sequence", "max"),
         (_, "sorted"), (_, "enumerated"):
         "its result can depend on the order of identities; "
@@ -65,9 +65,9 @@ struct LibraryCall {
         "the proof does not model capacities or the order of elements; use contains, allSatisfy, count, or receiving:"
       case ("Queue", _), ("Bag", _), ("Array", _), ("Sequence", _), ("Collection", _):
         "use a Subset, a Map or a Log, with contains, allSatisfy, count or a for loop"
-      case ("Action", "rate"): "a proof ignores rates; use a constant to leave them out"
+      case ("Action", "rate"): "a proof does not need rates, so add a constant that switches them off"
       case ("Action", _), ("On", _):
-        "declare the Action with just one of for:, each:, receiving: and losing:"
+        "declare the Action with only one of the labels `for:`, `each:`, `receiving:` and `losing:`"
       case ("DefaultStringInterpolation", _), ("String", _): "use strings only as names"
       default: "run \"distcheck help allsizes\" for the supported operations"
       }

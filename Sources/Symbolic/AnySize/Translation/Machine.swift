@@ -125,7 +125,8 @@ final class Machine {
     defer { memory = before }
     let outcome = try isolated(body)
     guard before.allSatisfy({ memory[$0] === $1 }) else {
-      throw Refusal("a closure changes a captured variable; use a for loop, or a field of the state")
+      throw Refusal(
+        "a closure changes a captured variable, which is not supported; use a for loop, or a field of the state")
     }
     return outcome
   }

@@ -85,7 +85,8 @@ struct SymbolicRange {
     guard let lower = first.interval?.lower, let upper = limit.interval?.upper,
       (upper - lower).first(where: { $0.literal?.magnitude ?? 0 > 1 << 40 }) == nil, upper.literal != .max
     else {
-      throw Refusal("a bound of this range has no known limit; compute it from Bounded numbers, counts and sizes")
+      throw Refusal(
+        "cannot tell how large this range can be; compute its bounds from Bounded numbers, counts and sizes")
     }
     return try LibraryCall.set(.scalar(.range(lower, .greater(lower, upper)))) { contains(try $0.term) }
   }

@@ -21,7 +21,9 @@ extension Transition {
       name: action.title, unknowns: element.unknowns, isTaken: element.condition, next: state, line: action.place?.line)
     guard !action.title.contains(Symbolic.unknownText) else {
       throw Refusal(
-        "the name of this action is computed; use a string literal, and give the action a parameter with for:")
+        "the name of this action is computed at run time; "
+          + "use a string literal, and give the action a parameter with `for:`"
+      )
     }
 
     let machine = action.machine
@@ -109,7 +111,7 @@ extension Transition {
 
     guard ["Subset", "ValueSet", "Network"].contains(type.name) else {
       throw Refusal(
-        "each: does not support the type \(type.name); use a Subset, a ValueSet, a Log, a Network or an optional")
+        "`each:` does not support the type \(type.name); use a Subset, a ValueSet, a Log, a Network or an optional")
     }
 
     let set = try action.members(elements, of: type)

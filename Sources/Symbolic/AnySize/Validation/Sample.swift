@@ -46,7 +46,7 @@ package final class Validation {
     self.sample = sample
     structure = Structure(sample.sizes)
     guard system.allows(sample.sizes) else {
-      throw Disagreement(subject: "the formulas rule out sizes that the compiled code accepts")
+      throw Disagreement(subject: "the formulas reject model sizes that the compiled code accepts")
     }
     extent = Int(min(100_000, structure.extent(of: system.shape, isSparse: true)))
     guard extent < 100_000 else { return nil }

@@ -41,7 +41,7 @@ struct DeadValueAnalysis {
     values.fields = fields.dead
     givenUp = (givenUp + fields.givenUp).withoutRepetitions
     if !givenUp.isEmpty {
-      shortfalls.append("the analysis took too long to find the dead values in \(givenUp.joined(separator: ", "))")
+      shortfalls.append("the analysis timed out while looking for dead values in \(givenUp.joined(separator: ", "))")
     }
   }
 

@@ -35,7 +35,9 @@ struct NetworkFormulas {
     }
 
     variables = Array(first..<terms.variables.count)
-    if let reader = try Self.reader(of: network, translation) { throw Untranslatable("\(reader) reads its contents") }
+    if let reader = try Self.reader(of: network, translation) {
+      throw Untranslatable("\(reader) reads the network's contents")
+    }
     isIdle = try Self.isIdle(single, without: empty, network, translation)
   }
 

@@ -86,7 +86,7 @@ public struct StepAnalysis {
       let groups = steps.filter(\.isGroup).map { system.actions[$0.action].name }
       if !groups.isEmpty {
         let names = groups.joined(separator: ", ")
-        sentences.append("the instances of each of these actions are analysed together, as one step: \(names)")
+        sentences.append("for each of these actions, all instances are analysed together as one step: \(names)")
       }
       if probe.hasGivenUpValues {
         sentences.append("the analysis of reachable value combinations took too long, so the reduction may be weaker")

@@ -40,7 +40,7 @@ extension StepProbe {
             _ = outcome(of: steps[second]!, from: 0, to: 2)
             let back = outcome(of: steps[first]!, from: 2, to: 4)
             if back != after || back == .disabled || back == .taken && !areEqual(3, 4) {
-              return "steps \(first) and \(second) were found to be independent, but do not commute"
+              return "steps \(first) and \(second) were classified as independent, but do not commute"
             }
           }
         }

@@ -240,8 +240,8 @@ package final class ConcurrentEvents {
     }
     if let last = process.lastClock?[process.name], tick <= last {
       throw event.error(
-        "the vector clock does not advance: \(process.name) is \(tick) in another line too; "
-          + "if the log has several runs, split it")
+        "the vector clock does not advance: the entry for \(process.name) is also \(tick) in another line; "
+          + "if the log contains several runs, split it into one file per run")
     }
     for (name, count) in process.lastClock ?? [:] where clock[name, default: 0] < count {
       throw event.error("the vector clock runs backwards: \(name) drops from \(count) to \(clock[name, default: 0])")

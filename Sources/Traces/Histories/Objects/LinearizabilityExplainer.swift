@@ -30,7 +30,7 @@ struct LinearizabilityExplainer {
       summary +=
         objects.type == .stack
         ? "; \(counted(unknown, "pop")) with unknown outcome cannot have removed all the blocking values in time"
-        : "; removing older values uses up \(counted(unknown, "dequeue")) with unknown outcome"
+        : "; removing the older values already requires \(counted(unknown, "dequeue")) with unknown outcome"
     }
 
     var violation = Violation(core: historyIndices, summary: summary + least.caveat)

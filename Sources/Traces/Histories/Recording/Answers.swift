@@ -118,7 +118,9 @@ struct Answers {
       if isSure {
         if !found.isEmpty, !function.isConditional {
           history.remarks.append(
-            "The replies to \(function.name) are interpreted as whether it changed anything. See --ignore-reply.")
+            "The replies to \(function.name) are taken to indicate whether the operation changed anything. "
+              + "See --ignore-reply."
+          )
         }
         for (index, answer) in found { sure[index].take(answer, of: history.type) }
       } else if !found.isEmpty {

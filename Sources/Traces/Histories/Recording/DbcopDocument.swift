@@ -110,7 +110,7 @@ struct DbcopDocument {
         transaction: accesses, process: String(transaction.session), line: index + 1,
         outcome: transaction.isCommitted ? .ok : .failed)
     }
-    builder.remarks.append("The file is a single document, so line numbers refer to transactions.")
+    builder.remarks.append("The file is a single document, so transaction numbers are shown instead of line numbers.")
   }
 
   private func flag(_ name: StaticString, of object: EventText.Value) -> Bool? {

@@ -69,7 +69,7 @@ struct DbcopFile {
       builder.skipDamagedLine(builder.transactions.count + 1, "the transaction is incomplete")
     }
 
-    builder.remarks.append("The file is binary, so line numbers refer to transactions.")
+    builder.remarks.append("The file is binary, so transaction numbers are shown instead of line numbers.")
     var history = try builder.finish()
     if options.initial == nil {
       history.begin(with: "0")

@@ -21,7 +21,7 @@ struct EventClock {
 
   var remark: String? {
     stepBack.map {
-      "The clock runs backwards in line \($0), so timestamps are ignored and events are taken in file order."
+      "The clock runs backwards in line \($0), so timestamps are ignored and events are processed in file order."
     }
   }
 

@@ -131,6 +131,6 @@ struct UnusedFields {
 
   var remarks: [String] {
     (names.isEmpty ? [] : ["Unused fields: \(names.joined(separator: ", ")). See --field."])
-      + (stepBack.map { ["The index decreases in line \($0). Events are taken in file order."] } ?? [])
+      + (stepBack.map { ["The index field decreases in line \($0). Events are processed in file order."] } ?? [])
   }
 }

@@ -5,7 +5,7 @@ import DistCheckLogs
 ///
 /// Until the end of the file, each operation refers to a list of its accounts and amounts.
 extension HistoryBuilder {
-  static let noBalances = "a read of a bank must return a map of balances"
+  static let noBalances = "in a bank history, a read must return a map of balances"
 
   /// Stores the result of a bank read as a list of alternating accounts and balances, and returns the list's index. If
   /// the result is an array, accounts are numbered from 0. Nil balances are skipped.

@@ -61,7 +61,8 @@ extension HistoryBuilder {
       answers.add(.truth(false), to: function, at: index)
     }
     guard !remarks.contains(where: { $0.hasPrefix("Errors") }) else { return }
-    remarks.append("Errors such as \(json.prefix(60)) are checked as answers from the store. See --error.")
+    remarks.append(
+      "Errors such as \(json.prefix(60)) are treated as results from the store, and are checked. See --error.")
   }
 
   /// Builds an alternative history in which every unrecognised error is a real result, such as "key not found". Returns

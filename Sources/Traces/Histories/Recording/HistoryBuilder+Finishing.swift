@@ -81,7 +81,9 @@ extension HistoryBuilder {
     if let text = keys.respelled ?? names.respelled ?? processes.respelled {
       all.append("Composed and decomposed accents are treated as equal, as in \(text.prefix(40)).")
     }
-    if arePairs == true { all.append("Values are pairs of a key and a value, as jepsen.independent writes them.") }
+    if arePairs == true {
+      all.append("Values are read as [key value] pairs, the format that jepsen.independent writes.")
+    }
     if !transactionNames.isEmpty {
       all.append("The values of \(enumerated(transactionNames)) are read as transactions.")
     }
@@ -123,7 +125,7 @@ extension RecordedHistory {
     }
     guard let first = changing.min() else { return }
     remarks.append(
-      "Some clients continue after an operation with unknown outcome, first after line \(span(first).line). "
+      "Some clients continue after an operation with unknown outcome (the first is in line \(span(first).line)). "
         + "Each such operation is treated as a separate process."
     )
 

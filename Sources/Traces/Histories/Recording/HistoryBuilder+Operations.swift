@@ -190,7 +190,7 @@ extension HistoryBuilder {
 
     if type != .bank { try settleKeys() }
     if type == .bank, hasKeyField || arePairs == true {
-      throw error("the operations have keys, but a file can hold only one bank; see --keys", line(of: 0))
+      throw error("the operations have keys, which is not supported in a bank history; see --keys", line(of: 0))
     }
     if let incomplete = operations.first(where: { $0.call.lacksArgument && $0.span.outcome != .failed }) {
       throw error(
@@ -204,12 +204,13 @@ extension HistoryBuilder {
       let repeating = isBroadcast ? lists.indices.filter { Set(lists[$0]).count < lists[$0].count } : []
       for index in repeating { lists[index] = Set(lists[index]).sorted() }
       if !repeating.isEmpty {
-        remarks.append("A message appears twice in \(counted(repeating.count, "read")), which a broadcast allows.")
+        remarks.append(
+          "A message appears twice in \(counted(repeating.count, "read")), which is allowed in the broadcast workload.")
       }
     case .counter: try settleCounter()
     case .queue where !drains.isEmpty:
       operations = operations.expanding(drains)
-      remarks.append("A drain counts as one dequeue for each element, and a final one that finds the queue empty.")
+      remarks.append("A drain counts as one dequeue for each element, plus a final dequeue that finds the queue empty.")
     case .kv:
       // The initial value of every key is the empty string.
       let empty = names.number(of: "")

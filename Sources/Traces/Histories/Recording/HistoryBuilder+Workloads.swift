@@ -24,7 +24,7 @@ extension HistoryBuilder {
     operations.append(
       RecordedHistory.Operation(span: span, key: key ?? Self.openKey, call: .read, result: Names.unknown))
     if service == .echo {
-      guard let value else { throw error("the echo has no value; see --field", event.line) }
+      guard let value else { throw error("the echo operation has no value; see --field", event.line) }
       operations[operations.count - 1].result = names.number(of: event.nested(value))
     }
     guard workload == .kafka else { return }
@@ -42,7 +42,9 @@ extension HistoryBuilder {
       calls[index].result = isRight ? calls[index].argument : replies.last.map(event.json) ?? "null"
     }
     if workload == .uniqueIDs, isKnown {
-      guard let value, event.kind(value) != .null else { throw error("generate returned no id", event.line) }
+      guard let value, event.kind(value) != .null else {
+        throw error("the generate operation returned no id", event.line)
+      }
       operations[index].result = try number(event, value, operations[index].key)
     }
     // An operation with an unknown outcome may still report the offsets of some of its records.

@@ -34,7 +34,10 @@ struct HistoryDamage: Sendable {
   var question: HistoryGap {
     if let doubt { return doubt }
     guard line > 0 else {
-      return HistoryGap("the operations in the file violate the model, but lines lost at its end may explain that")
+      return HistoryGap(
+        "the operations in the file violate the model, "
+          + "but the cause may be lines that are missing from the end of the file"
+      )
     }
     return HistoryGap(
       "the remaining operations violate the model, but the operations that were lost at line \(line) may explain "
@@ -73,8 +76,9 @@ extension RecordedHistory {
     case .from(let event) where spans.allSatisfy({ $0.begin < event }): return nil
     case .from, .anywhere:
       guard !hasTransactions else { return nil }
-      return "This verdict assumes that the operations lost at line \(damage.line) did not delete a value or write one "
-        + "again. Otherwise, pass --truncated."
+      return
+        "This verdict assumes that the operations lost at line \(damage.line) did not delete a value or write "
+        + "the same value again. Otherwise, pass --truncated."
     case nil:
       let lacksFinalRead = ["lost", "torn"].contains(violation.anomaly) && !spans.contains(where: \.isFinal)
       guard lacksFinalRead || !damage.isInTimeOrder && (!hasTransactions || readsUnwrittenValue) else { return nil }

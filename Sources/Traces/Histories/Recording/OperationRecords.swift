@@ -486,7 +486,7 @@ struct OperationRecords {
     }
     if let bareRefusal {
       builder.remarks.append(
-        "Records with ok=false are treated as unknown outcomes, first in line \(bareRefusal). "
+        "Records with ok=false are treated as unknown outcomes (the first is in line \(bareRefusal)). "
           + "Use the status fail for a definite failure.")
     }
     builder.renamedFields = []
@@ -501,8 +501,8 @@ struct OperationRecords {
     builder.remarks.append("Each record is an operation, ordered by its call and return times; \(unknown).")
     if let overlap {
       builder.remarks.append(
-        "When a client's operations touch or overlap in time, first in line \(overlap), "
-          + "the client continues as a new process.")
+        "When a client's operations overlap or share a timestamp, as in line \(overlap), "
+          + "its later operations are treated as a new process.")
     }
     if clientField == nil {
       builder.remarks.append("The records have no client field, so each operation is treated as a separate process.")

@@ -31,7 +31,8 @@ struct PlumeText {
       let transaction = Int(String(decoding: parts[3], as: UTF8.self))
     else {
       guard Self.resemblesAccess(line) else { return builder.skipForeignLine(number) }
-      return builder.skipDamagedLine(number, "expected r(KEY,VALUE,SESSION,TRANSACTION), or the same with w")
+      return builder.skipDamagedLine(
+        number, "expected r(KEY,VALUE,SESSION,TRANSACTION) or w(KEY,VALUE,SESSION,TRANSACTION)")
     }
     builder.countCollectedItem()
 

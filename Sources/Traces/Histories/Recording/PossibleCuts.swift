@@ -36,7 +36,7 @@ struct PossibleCuts {
     }
     guard let line = doubtful.first?.line else { return }
 
-    let advice = line == ending?.line ? "end it with a line break" : "write out its empty values"
+    let advice = line == ending?.line ? "end it with a line break" : "write its empty trailing values explicitly"
     let doubt = HistoryGap(
       "the model is violated only if line \(line) is complete, but the line may be cut off; "
         + "if it is complete, \(advice)")

@@ -7,7 +7,7 @@ struct UnusedTimes: Sendable {
 
   var question: HistoryGap {
     HistoryGap(
-      "the timestamps contradict the order of the lines, first in line \(line), and the verdict depends on which is "
+      "the timestamps contradict the order of the lines, starting at line \(line), and the verdict depends on which is "
         + "right; sort the events by time, or pass --allow unused-order to trust the order of the lines",
       acceptedBy: [HistoryGap.Kind.unusedOrder.option])
   }

@@ -9,7 +9,7 @@ extension HistoryReport {
     if history.type == .bank, !isStrongest, !findings.holding.isEmpty {
       return [
         "Transfers do not record what they read, so for levels below strict serializability only the balances are "
-          + "checked. Correct balances are necessary for a level, but not sufficient."
+          + "checked. Correct balances alone do not prove that an isolation level holds."
       ]
     }
     guard !isSelective, !isStrongest, history.type == .register, history.workload == nil else { return [] }
@@ -35,7 +35,7 @@ extension HistoryReport {
       case .atMost(let time) = checks.timeStale(of: history, isStopped: isStopped), time > 0
     {
       notes.append(
-        "No read returned a value that had been overwritten more than \(formatted(nanoseconds: time)) before.")
+        "No read returned a value that had been overwritten more than \(formatted(nanoseconds: time)) earlier.")
     }
     if let sets = checks.sessionGuaranteesTogether(of: history, isStopped: isStopped), sets.count > 1 {
       let all = Set(sets.flatMap { $0 })

@@ -143,11 +143,11 @@ struct ViolationExplainer {
     let other = problem.other.map(history.label) ?? ""
     let rest =
       switch problem.kind {
-      case .ownWriteMissing: ", which is not what it had written itself"
+      case .ownWriteMissing: ", which does not match its own earlier write"
       case .ownFuture: ", which it did not write until later"
       case .unwritten: ", which nobody wrote"
-      case .duplicate: " twice, though it was appended once"
-      case .reversed: ", which is not the order in which \(other) appended"
+      case .duplicate: " twice, though that value was appended only once"
+      case .reversed: ", which is not the order in which \(other) appended those values"
       case .aborted: ", written by \(other), which failed"
       case .intermediate:
         other.isEmpty

@@ -136,7 +136,7 @@ struct KafkaAnomalies {
       {
         add(isTorn ? "torn" : "unseen", record.name, core: [index, seek, poll]) {
           "no committed poll returned \($0), "
-            + "though \(history.process(poll)) then read that key until nothing was left\(rest)"
+            + "though \(history.process(poll)) later polled that key to the end\(rest)"
         }
       } else {
         unseen += 1

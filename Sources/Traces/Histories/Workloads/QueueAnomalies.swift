@@ -60,7 +60,7 @@ struct QueueAnomalies {
       queues.allSatisfy(\.unknownTakes.isEmpty)
     {
       list.showsNothing(
-        because: "no dequeue returned an element or should have returned one, so there was nothing to check")
+        because: "no dequeue returned an element, and none was expected to, so there was nothing to check")
     }
     list.notes += latencies.note("no dequeue missed an element")
   }

@@ -142,7 +142,7 @@ struct SetAnomalies {
       core: [state.add ?? cause, cause, read],
       summary:
         "the final read \(history.label(read)) \(isGone ? "contains" : "is missing") \(history.name(of: element)), "
-        + "though \(history.label(cause)) had \(verb) it before"
+        + "though \(history.label(cause)) had \(verb) it earlier"
     )
     violation.anomaly = isGone ? "revived" : "lost"
     return violation
@@ -198,14 +198,14 @@ struct SetAnomalies {
       list.add(isLost ? "lost" : "stale", witness: name, forbiddenBy: [isLost ? "set-full" : "linearizable"]) {
         Violation(
           core: [state.add ?? known, known, absent],
-          summary: "\(history.label(absent)) is missing \(name), though \(shown) it before"
+          summary: "\(history.label(absent)) is missing \(name), though \(shown) it earlier"
             + (isLost ? ", and no later read contains it" : "; later reads contain it"))
       }
     }
 
     if list.all.isEmpty, !elements.contains(where: { $0.state.lastPresent != nil }) {
       list.showsNothing(
-        because: "no read returned an element or should have returned one, so there was nothing to check")
+        because: "no read returned an element, and none was expected to, so there was nothing to check")
     }
     list.notes += latencies.note("an element was in every read")
     if unread > 0, !reads.isEmpty {

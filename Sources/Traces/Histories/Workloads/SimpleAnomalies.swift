@@ -129,7 +129,7 @@ struct SimpleAnomalies {
     for (index, operation) in objects.operations.enumerated() where operation.answer == 0 {
       let label = objects.history.label(index)
       list.add("wrong-echo", witness: label, forbiddenBy: ["echo"]) {
-        Violation(core: [index], summary: "the reply to \(label) does not repeat its request")
+        Violation(core: [index], summary: "the reply to \(label) does not echo the request")
       }
     }
     let unanswered = objects.history.calls.count { $0.result == nil }
