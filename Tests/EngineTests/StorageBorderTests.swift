@@ -11,6 +11,21 @@ import TestSupport
 /// and 3, a few thousand states are enough to grow tables, reshape trees, switch to uncompressed
 /// states, and spill frontier entries to disk.
 @Suite(.timed) struct StorageBorderTests {
+  /// A search leaves a reservation unused only if another worker stores the same state first. That race is too rare to
+  /// rely on, so this test calls the store directly.
+  @Test func unusedReservationsAreReleased() throws {
+    let arena = try FrontierArena(entryWords: 1)
+    defer { arena.deallocate() }
+    let store = try FullStore(width: 1, arena: arena, workers: 1)
+    defer { store.deallocate() }
+    let half = store.byteCount / 8 / 2
+
+    #expect(store.claim(half))
+    #expect(!store.claim(half))
+    store.settle(half, inserted: 0, worker: 0)
+    #expect(store.claim(half))
+  }
+
   /// Builds a random system. Three in four systems reach all their states without a violation. Some have a few wide
   /// levels, and others have more levels than a depth label can distinguish.
   private func system(_ seed: Int, mostStates: Int = Scale.size(2500, nightly: 6000)) -> (
