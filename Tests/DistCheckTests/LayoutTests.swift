@@ -64,7 +64,7 @@ import Testing
         == "State.part: 0...65536 has more than 65,536 values")
     #expect(
       refusal(of: Limits<Subset<Bounded<0, 64>>>(part: .init()))
-        == "State.part: a Subset has at most 64 possible elements, not 65")
+        == "State.part: a Subset's element type can have at most 64 values, not 65")
     #expect(
       refusal(of: Limits<Log<65_536, UInt8>>(part: .init()))
         == "State.part: a capacity must be 1 to 65,535, not 65536")

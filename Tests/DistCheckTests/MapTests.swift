@@ -42,7 +42,7 @@ import TestSupport
   }
 
   @Test func wrongSize() {
-    expectFault("the Map has size 2, but its number of keys is 3") { _ = Map<Color, 2, Bool>(true) }
+    expectFault("the Map has size 2, but its key type has 3 values") { _ = Map<Color, 2, Bool>(true) }
     #expect(throws: LayoutError.self) { try Layout.of(Map<Color, 2, Bool>.self) }
   }
 

@@ -240,7 +240,7 @@ import TestSupport
     check(Three.Set(), "cannot remove the first element of an empty set") { $0.removeFirst() }
     check(ValueSet<1, Int>(), "cannot remove the first element of an empty set") { $0.removeFirst() }
     check(ValueSet<1, Int>([1]), "a set of capacity 1 is full") { $0.formUnion([2]) }
-    check(Three.Map<Int?>(nil), "a map literal has the same key twice") { $0 = [0: nil, Three(0): 1] }
-    check(Color.Map<Int?>(nil), "a map literal has the same key twice") { $0 = [.red: nil, Color(ordinal: 0): 1] }
+    check(Three.Map<Int?>(nil), "a map literal contains a duplicate key") { $0 = [0: nil, Three(0): 1] }
+    check(Color.Map<Int?>(nil), "a map literal contains a duplicate key") { $0 = [.red: nil, Color(ordinal: 0): 1] }
   }
 }

@@ -104,6 +104,8 @@ private struct Clocks: Specification {
     var thresholds = TableThresholds()
     thresholds.use = .always
     let result = try search(limit: 9, thresholds, reads: [1, 1])
-    #expect(result.isEngineFault && result.fault?.fault.message.contains("disagree about the steps of a state") == true)
+    #expect(
+      result.isEngineFault
+        && result.fault?.fault.message.contains("disagree about the steps enabled in a state") == true)
   }
 }

@@ -127,7 +127,7 @@ import Testing
     (
       "[{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value {0 1, 1 1}}\n"
         + "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 7}]", 3,
-      "a read of a bank must return a map of balances"
+      "in a bank history, a read must return a map of balances"
     ),
     ("hello", 1, "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT"),
     ("w 1", 1, "expected r KEY VALUE, w KEY VALUE, or a separator line of - or ="),

@@ -41,7 +41,7 @@ import Testing
     let silent = LockLog { line, event in if line["step"].isPresent { try LockLog().read(line, &event) } }
     let log = line("Take", "a") + "{\"msg\":\"heartbeat\"}\n" + line("Take", "b")
     let report = try verify(log, by: silent)
-    #expect(report.verdict == .inconclusive && report.hasNote("first at a:2"))
+    #expect(report.verdict == .inconclusive && report.hasNote("starting at a:2"))
     #expect(try verify(log, by: silent, allowing: [.unmappedLines]).verdict == .accepted)
   }
 

@@ -37,7 +37,7 @@ import Testing
   @Test(arguments: ["Spans", "Logs"]) func aBatchCanArriveTwice(signal: String) throws {
     let once = batch("a", [1: "Take", 2: "Give"], of: signal)
     let report = try verify(once + once)
-    #expect(report.verdict == .accepted && report.lines == 2 && report.hasNote("left out 2 records"))
+    #expect(report.verdict == .accepted && report.lines == 2 && report.hasNote("ignored 2 records"))
     #expect(try verify(once, once, names: ["a.log.1", "a.log"]).lines == 2)
   }
 

@@ -57,7 +57,7 @@ import Testing
     model.checkIterationOrder(in: try model.lowered(), &result, stepLimit: 2)
 
     #expect(result.holds)
-    #expect(result.remarks.contains { $0.text.hasSuffix("only on a sample of the states") })
+    #expect(result.remarks.contains { $0.text.hasPrefix("only a sample of the states") })
   }
 
   struct Late: Specification {

@@ -112,7 +112,7 @@ import Testing
         Mistake(.field, "var large = Network<clients + 2, Request>(.unordered)", "13: angle brackets take a number"),
         Mistake(
           .property, "Temporal(\"u\", now { s in s.tries == 0 } until now { s in s.tries == 1 })",
-          "22: until, weakUntil and release are functions"),
+          "22: `until`, `weakUntil` and `release` must be called as functions"),
       ]))
   func whatToDo(_ mistake: Mistake) async throws {
     let workspace = try Workspace()

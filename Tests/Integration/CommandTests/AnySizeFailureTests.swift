@@ -77,14 +77,14 @@ import Testing
   @Test func aCounterexampleToInductionIsPrinted() async throws {
     let outcome = try await prove("-D topic=1")
     #expect(outcome.code == 20 && outcome.output.contains(/may be unreachable\n +x: 7\n +y: 3 → 20\n/), "\(outcome)")
-    for text in ["the step is Jump(n0)", "exclude it with a lemma", "add --property 'no leader'"] {
+    for text in ["the step is Jump(n0)", "exclude that state with a lemma", "add --property 'no leader'"] {
       #expect(outcome.output.contains(text), "\(outcome)")
     }
   }
 
   @Test func aReachableEvaluationErrorComesFirst() async throws {
     let outcome = try await prove("-D topic=4")
-    #expect(outcome.code == 20 && !outcome.output.contains("exclude it with a lemma"), "\(outcome)")
+    #expect(outcome.code == 20 && !outcome.output.contains("exclude that state with a lemma"), "\(outcome)")
 
     let command = try #require(
       outcome.output.firstMatch(of: /"two or many"\n.*fix it first.*\n +replay: distcheck (.*)/))
@@ -103,7 +103,7 @@ import Testing
     let outcome = try await prove("-D topic=2")
     let place = "\"safe\" holds after Grow, in the branch where the condition is true at pings.swift:23"
     #expect(outcome.code == 20 && outcome.output.contains(place), "\(outcome)")
-    #expect(outcome.output.contains("it may be false at a large size"), "\(outcome)")
+    #expect(outcome.output.contains("it may be false at a larger size"), "\(outcome)")
   }
 
   /// This model's asymmetry appears too deep in the state space for the sampled symmetry check to notice it.

@@ -32,7 +32,7 @@ import Testing
       (75, "is not inside a loop", 17), (75, "tests on line 18", 29), (75, "tests on line 19", 29),
       (65, "several targets", 20),
       (65, "of type Bool", 21), (65, "waits for 3 replies", 22), (65, "Handle of the same method", 23),
-      (65, "top level of its Role", 24), (65, "Branch", 25), (65, "other processes", 26), (75, "already replied", 30),
+      (65, "top level of its Role", 24), (65, "Branch", 25), (65, "Processes type", 26), (75, "already replied", 30),
       (75, "isDone is both", 34), (0, "OnCrash has no effect", 16), (0, "receives none", 37),
       (65, "outside its ForEach", 38), (65, "enclosing ForEach", 41), (65, "would overwrite", 43),
     ]

@@ -106,7 +106,8 @@ import Testing
     let start = try await run("chance.swift", "--from", "any outcome")
     #expect(start.code == 64 && start.errors.contains("can end in 2 different states"), "\(start.errors)")
     let fewest = try await run("chance.swift", "-D", "shape=faulty", "--fewest-faults", "1")
-    #expect(fewest.code == 20 && fewest.output.contains("--fewest-faults computes no quantities"), "\(fewest.output)")
+    #expect(
+      fewest.code == 20 && fewest.output.contains("--fewest-faults cannot compute quantities"), "\(fewest.output)")
   }
 
   @Test(arguments: [

@@ -107,7 +107,8 @@ import Testing
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
     #expect(
-      outcome.output.contains("  narrow: inconclusive: stopped by --timeout; nothing wrong in what was explored\n"))
+      outcome.output.contains(
+        "  narrow: inconclusive: stopped by --timeout; no problems found in the explored states\n"))
     #expect(outcome.output.hasSuffix("\n    continue with: distcheck resume 'my search'\n"))
     let json = try await workspace.searchUntilTimeout("resume 'my search' --json")
     #expect(json.code == 20)
@@ -121,7 +122,7 @@ import Testing
     let outcome = try await workspace.interrupt("../large.swift --checkpoint saved", with: number)
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
-    #expect(outcome.output.contains("  large: inconclusive: interrupted; nothing wrong in what was explored\n"))
+    #expect(outcome.output.contains("  large: inconclusive: interrupted; no problems found in the explored states\n"))
     #expect(outcome.output.hasSuffix("\n    continue with: distcheck resume saved\n"))
     let resumed = try await workspace.interrupt("resume saved --json", with: number)
     #expect(resumed.code == 20)

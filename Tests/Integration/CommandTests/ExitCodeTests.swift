@@ -44,7 +44,7 @@ import Testing
   func bound(options: [String], reason: String) async throws {
     let outcome = try await Library.run(.large, options[0], options[1])
     #expect(outcome.code == 20)
-    #expect(outcome.output.contains("  large: inconclusive: \(reason); nothing wrong in what was explored\n"))
+    #expect(outcome.output.contains("  large: inconclusive: \(reason); no problems found in the explored states\n"))
     #expect(outcome.output.contains("not explored\n"))
   }
 

@@ -71,7 +71,7 @@ import Testing
         """
             line 18 s.inside.contains(c)
               false in 30 of 42 cases: Leave(0), where inside: {}
-              every property still holds without it
+              every property still holds without this condition
 
         """), "\(outcome.output)")
   }

@@ -10,7 +10,7 @@ import Testing
     #expect(outcome.errors.isEmpty)
     #expect(
       outcome.output.contains(
-        #/  holds: nothing wrong in a lossy search \(expected [0-9.e-]+ states omitted\)\n    4 distinct, 4 generated, /#
+        #/  holds: no problems found in a lossy search \(expected [0-9.e-]+ states omitted\)\n    4 distinct, 4 generated, /#
       ))
     #expect(
       outcome.output.contains(
@@ -18,7 +18,7 @@ import Testing
       ))
     #expect(
       outcome.output.contains(
-        #/    at least one state was omitted with probability [0-9.e-]+; states that are reachable only through omitted states are not counted\n/#
+        #/    the probability that at least one state was omitted is [0-9.e-]+; states that are reachable only through omitted states are not counted\n/#
       ))
   }
 
@@ -37,7 +37,7 @@ import Testing
   @Test func manyOmissions() async throws {
     let outcome = try await Library.run(.constants, "--model", "small", "--lossy", "bitstate=8", "--threads", "1")
     #expect(outcome.code == 20)
-    #expect(outcome.output.contains("nothing wrong in a lossy search"))
+    #expect(outcome.output.contains("no problems found in a lossy search"))
     #expect(outcome.output.contains("with probability above 0.99;"))
   }
 
@@ -48,7 +48,7 @@ import Testing
       ("deadlock", 11, "  deadlock: deadlock in a lossy search\n"),
       ("expected violation", 0, "  expected violation: violates \"below\" in a lossy search (as expected)\n"),
       ("expected deadlock", 0, "  expected deadlock: deadlock in a lossy search (as expected)\n"),
-      ("sometimes", 20, "  sometimes: nothing wrong in a lossy search (expected "),
+      ("sometimes", 20, "  sometimes: no problems found in a lossy search (expected "),
     ])
   func whatIsFoundIsReal(model: String, code: Int32, line: String) async throws {
     let exact = try await Library.run(.verdicts, "--model", model)
@@ -77,7 +77,7 @@ import Testing
     #expect(outcome.code == 20)
     #expect(
       outcome.output.contains(
-        "  large: inconclusive: stopped by --max-states; nothing wrong in a lossy search (expected "
+        "  large: inconclusive: stopped by --max-states; no problems found in a lossy search (expected "
       ))
   }
 
@@ -107,7 +107,7 @@ import Testing
 
   @Test func logThatCannotBeWritten() async throws {
     func line(_ reason: String) -> String {
-      "  long: inconclusive: stopped because the disk failed (\(reason)); nothing wrong in a lossy search (expected "
+      "  long: inconclusive: stopped because of a disk error (\(reason)); no problems found in a lossy search (expected "
     }
     let nowhere = try await Library.run(
       .running, "--model", "long", "--max-states", "1000000", "--lossy", "bits=32",

@@ -25,7 +25,7 @@ import Testing
     #expect(
       outcome.output.contains(
         ": inconclusive: ran out of memory (raise --memory, or use the disk with --spill); "
-          + "nothing wrong in what was explored\n"))
+          + "no problems found in the explored states\n"))
     #expect(outcome.output.contains(/, [\d,]+ not explored\n/))
     let json = try await run("\(search) --memory 16M --json")
     #expect(json.code == 20)
@@ -136,7 +136,7 @@ import Testing
     #expect(outcome.errors.isEmpty)
     #expect(
       outcome.output.contains(
-        /narrow: inconclusive: stopped because the disk failed \(disk\/(states|items)-\d+-\d+: File too large\); nothing wrong/
+        /narrow: inconclusive: stopped because of a disk error \(disk\/(states|items)-\d+-\d+: File too large\); no problems found/
       ))
     #expect(workspace.names(in: "disk") == [".keep"])
   }

@@ -140,7 +140,7 @@ import Testing
   func transportsThatChange(model: String, part: String) async throws {
     let outcome = try await prove("--model \(model)")
     #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
-    #expect(outcome.errors.contains("\(part) cannot be translated into a formula: a network's transport differs"))
+    #expect(outcome.errors.contains("\(part) cannot be translated into a formula: a network's transport is not"))
   }
 
   /// Ctrl-C must stop a proof, even though Z3 installs its own SIGINT handler while it solves a query.

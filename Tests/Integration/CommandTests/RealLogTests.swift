@@ -121,7 +121,7 @@ import Testing
     let outcome = try await verify("a b c --explain --html page.html", skew: 0.5)
     #expect(outcome.code == 12 && outcome.output.contains(": rejected at a:2\n"), "\(outcome.output)\(outcome.errors)")
     let parts = [
-      "ordered by times with a skew of 0.5", "It would fit as Give(a)",
+      "ordered by timestamps with a clock skew of 0.5", "It would fit as Give(a)",
       "b:1 does not fit either: Take(b): not enabled", "c:1 waits for b:1", "Behaviours that fit:",
     ]
     for part in parts { #expect(outcome.output.contains(part), "\(part) in \(outcome.output)") }
@@ -167,11 +167,11 @@ import Testing
   @Test(
     arguments: [
       (["Take a t=1"], ["Open b t=2"], 20, "the timestamps are ignored, because the mapping sets no skew"),
-      (["Take a receives=x"], ["Open b"], 20, "no line sends 1 of the received messages"),
-      (["Take a sends=x"], ["Open b"], 0, "no line receives 1 of the sent messages: x at a:1"),
+      (["Take a receives=x"], ["Open b"], 20, "no send was logged for 1 of the received messages"),
+      (["Take a sends=x"], ["Open b"], 0, "no delivery was logged for 1 of the sent messages: x at a:1"),
       (
         [#"Give a clock={"a":2}"#, #"Take a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 0,
-        "first at a:2; they were sorted by their clocks"
+        "starting at a:2; they were sorted by their clocks"
       ),
       ([#"Take a clock={"a":2}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 12, "rejected at a:2"),
       (
@@ -188,7 +188,7 @@ import Testing
       ),
       (
         [#"Take a clock={"a":1}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 65,
-        "a is 1 in another line too"
+        "a is also 1 in another line"
       ),
       (
         [#"Take a clock={"a":1,"z":1}"#], [#"Open b clock={"b":1}"#], 20,
@@ -202,7 +202,7 @@ import Testing
       (["Take a receives=x", "Give a sends=y"], ["Open b receives=y sends=x"], 65, "the events form a cycle"),
       (
         ["Take a", #"Give a x="open"#, "Open a"], ["Open b"], 20,
-        "a:2: it ends inside a quoted string"
+        "a:2: the line ends inside a quoted string"
       ),
       (["Take a"], ["Note b"], 20, "b: nothing was checked: the mapping skips all of the log's 1 line"),
       (["Take a", "Give a node=b"], ["Open b"], 65, "a:2: node: the field occurs twice, with different values"),

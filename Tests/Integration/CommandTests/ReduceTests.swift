@@ -63,7 +63,7 @@ import Testing
 
   /// Only the compiled specification knows that it has temporal properties, so `OptionTests` cannot cover this.
   @Test func temporalPropertiesAreRefused() async throws {
-    let reason = "a reduced search checks no temporal properties; add --safety"
+    let reason = "a reduced search cannot check temporal properties; add --safety"
     let workspace = try Workspace()
     let path = Checkout.root.appending(path: "Specs/peterson.swift").path
     let outcome = try await workspace.run(path, "--model", "Peterson", "--reduce", "--no-self-check")

@@ -69,7 +69,7 @@ import Testing
               7. Strike
                    hour: 0 → 2
                    minute: 5 → 0
-            Hours does not allow the last step, which it sees as:
+            Hours does not allow the last step, which maps to:
               hour: 0 → 2
 
         """), "\(outcome.output)")

@@ -183,8 +183,8 @@ import Testing
           "{ s, me in s.isLocked = false }", "{ s in s.isLocked = false }",
           "21: a closure in a program takes the state and"
         ),
-        ("me.coin = coin", "me.con = coin", "13: me has only id and the fields of the locals"),
-        ("If({ me in me.coin })", "if me.coin", "14: s and me exist only in the closures"),
+        ("me.coin = coin", "me.con = coin", "13: `me` has only `id` and the local variables"),
+        ("If({ me in me.coin })", "if me.coin", "14: `s` and `me` exist only inside"),
         ("me.coin = coin", "s.worker[me.id].coin = coin", "13: a process's locals can be changed only"),
         (
           "struct State: Variables", "struct State: BitwiseCopyable",

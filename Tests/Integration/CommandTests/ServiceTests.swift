@@ -91,7 +91,7 @@ import Testing
     ("by target", "the order in which replies to write arrive", "lost messages"),
     ("own locals", "more than 2 requests at a time in add", "PerRequest: amount"),
     ("side by side", "concurrent requests to add share the locals that are not @PerRequest: shared", "not modelled"),
-    ("no renewals", "a lease of etcd that lasts without renewals", "stalls"),
+    ("no renewals", "a lease of etcd that stays valid without being renewed", "stalls"),
     ("starved caller", "db for each caller (.weak.eachCaller), here ", "fairness of each db,"),
     ("starved caller", "read: timeout can happen, but fairness does not require it", "timeout): never enabled"),
     ("dead holder", "messages on etcd.api that are lost in a crash", "lost messages"),

@@ -94,7 +94,7 @@ import Testing
     let cases: [(String, Int32, String)] = [
       ("", 64, "shard 2/2 is missing"), ("2.json 2.json", 64, "shard 2/2 appears twice"),
       ("changed.json", 64, "checked a different specification"), ("bounded.json", 64, "ran with --max-depth 2"),
-      ("third.json", 64, "a different shard count"), ("plain.json", 65, "plain.json:1: this line is not output of"),
+      ("third.json", 64, "a different shard count"), ("plain.json", 65, "plain.json:1: this line was not written by"),
       ("killed.json", 65, "has no closing line"), ("gap.json", 65, "wrote 1 result, but the file has 0"),
       ("empty.json", 65, "is empty"), ("none.json", 65, "cannot be read"),
     ]

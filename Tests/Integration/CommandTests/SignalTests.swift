@@ -109,7 +109,7 @@ import Testing
       "../large.swift -D hangs=true --no-self-check", with: SIGTERM, afterSteps: 1)
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
-    #expect(outcome.output.contains("\n    action Up was still running in some state when the search was stopped"))
+    #expect(outcome.output.contains("\n    action Up was still running when the search was stopped"))
   }
 
   @Test(arguments: numbers) func simulation(number: Int32) async throws {

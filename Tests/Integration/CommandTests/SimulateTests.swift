@@ -12,11 +12,11 @@ import Testing
 
   @Test(
     arguments: [
-      ("holds", 0, "  holds: inconclusive: nothing wrong in 50 random walks\n"),
+      ("holds", 0, "  holds: inconclusive: no problems found in 50 random walks\n"),
       ("expected violation", 0, "  expected violation: violates \"below\" in random walk 1 (as expected)\n"),
       ("expected deadlock", 0, "  expected deadlock: deadlock in random walk 1 (as expected)\n"),
       ("no violation", 20, "    expected the model to violate \"below\", but no walk did\n"),
-      ("wrong count", 0, "  wrong count: inconclusive: nothing wrong in 50 random walks\n"),
+      ("wrong count", 0, "  wrong count: inconclusive: no problems found in 50 random walks\n"),
       ("deadlock", 11, "  deadlock: deadlock in random walk 1\n"),
       ("other violation", 12, "    expected the model to violate \"below\", but it violates \"steady\"\n"),
       ("always", 12, "  always: violates \"below\" in random walk 1\n"),
@@ -137,7 +137,8 @@ import Testing
       from: 400, run: { try await simulate(.constants, "--model", "small", "--timeout", $0) })
     #expect(stopped.code == 0)
     #expect(
-      stopped.output.contains(/small: inconclusive: nothing wrong in [\d,]+ random walks?, stopped by its time limit\n/)
+      stopped.output.contains(
+        /small: inconclusive: no problems found in [\d,]+ random walks?, stopped by its time limit\n/)
     )
   }
 
@@ -146,7 +147,7 @@ import Testing
     try await Library.compiled.wait(for: .long)
     let workspace = try Workspace(in: Library.workspace)
     let outcome = try await workspace.interrupt("simulate ../long.swift --timeout 600s", with: SIGINT)
-    #expect(outcome.output.contains(/narrow: inconclusive: nothing wrong in [\d,]+ random walks?, interrupted\n/))
+    #expect(outcome.output.contains(/narrow: inconclusive: no problems found in [\d,]+ random walks?, interrupted\n/))
     #expect(!outcome.output.contains("constrained"))
   }
 

@@ -33,7 +33,7 @@ import Testing
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.contains("  endless: inconclusive: stopped by --timeout; "))
-    #expect(outcome.output.contains("\n    action Endless was still running in some state when the search was stopped"))
+    #expect(outcome.output.contains("\n    action Endless was still running when the search was stopped"))
   }
 
   @Test func secondSignalEndsSomethingEndless() async throws {

@@ -74,7 +74,7 @@ import Testing
     #expect(outcome.code == 20)
     #expect(
       outcome.output.contains(
-        "  ways: inconclusive: --max-depth limited paths to 3 states; nothing wrong in what was explored\n"))
+        "  ways: inconclusive: --max-depth limited paths to 3 states; no problems found in the explored states\n"))
     // The five states are 0, 1 and 2 on one path, and 20 and 7 on the other.
     #expect(outcome.output.contains("    5 distinct, "))
     #expect(outcome.output.contains(", 2 not explored\n"))
@@ -105,14 +105,14 @@ import Testing
     let timeout = try await withGrowingTimeout(
       from: 300, run: { try await Library.run(.large, "--strategy", strategy, "--timeout", $0) })
     #expect(timeout.code == 20)
-    #expect(timeout.output.contains("  large: inconclusive: stopped by --timeout; nothing wrong"))
+    #expect(timeout.output.contains("  large: inconclusive: stopped by --timeout; no problems found"))
     let states = try await Library.run(.large, "--strategy", strategy, "--max-states", "1000")
     #expect(states.code == 20)
     #expect(states.output.contains("    1,000 distinct, "))
     let workspace = try Workspace(in: Library.workspace)
     let signal = try await workspace.interrupt("../large.swift --strategy \(strategy)", with: SIGINT)
     #expect(signal.code == 20)
-    #expect(signal.output.contains("  large: inconclusive: interrupted; nothing wrong in what was explored\n"))
+    #expect(signal.output.contains("  large: inconclusive: interrupted; no problems found in the explored states\n"))
   }
 
   @Test func faults() async throws {

@@ -100,7 +100,7 @@ import Testing
 
   @Test func whatIsAssumedOrLeftOutIsNamedOnce() async throws {
     let output = try await summary("--html claims.html")
-    #expect(output.contains(/\? forgotten +was skipped: the model's .checking\(…\) names other properties\n/))
+    #expect(output.contains(/\? forgotten +was skipped: the model's .checking\(…\) selects other properties\n/))
     let page = try Self.workspace.get().contents(of: "claims.html").replacing("&quot;", with: "\"")
     for sentence in [
       "within a fault budget (without faults; at most two crashes).", "Symmetry is assumed in \"high\".",

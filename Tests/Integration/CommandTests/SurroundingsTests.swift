@@ -26,7 +26,7 @@ import Testing
     #expect(outcome.code == 70)
     #expect(
       outcome.errors
-        == "distcheck: /nonexistent: the library that specifications are compiled against is not here; build it with "
+        == "distcheck: /nonexistent: the library that specifications are compiled against is missing; build it with "
         + "swift build --product DistCheckArchive, or set DISTCHECK_LIBRARY to its folder\n")
   }
 

@@ -48,10 +48,10 @@ import Testing
 
   @Test(arguments: [
     ("coin.swift", 20, "nothing was checked"),
-    ("coin.swift --model claim --fewest-faults 1", 20, "--fewest-faults computes no quantities"),
+    ("coin.swift --model claim --fewest-faults 1", 20, "--fewest-faults cannot compute quantities"),
     ("coin.swift --model claim --fewest-faults 1 --safety", 0, "left out"),
     ("coin.swift --model miscounted", 12, "expected 4 distinct states, found 3"),
-    ("coin.swift --model story -D size=2", 20, "its checks only work with its original sizes"),
+    ("coin.swift --model story -D size=2", 20, "its checks cannot run after its sizes are changed"),
     ("coin.swift --model counted", 20, "a scenario cannot expect counts or quantities"),
     ("coin.swift --model named", 20, "a scenario cannot check \"heads\""),
     ("fallacies coin.swift --model claim", 20, "quantities are not computed"),
@@ -62,7 +62,7 @@ import Testing
     ("simulate coin.swift --model possible --walks 9", 20, "\"again\" was not checked"),
     ("simulate coin.swift --model possible --walks 9 --safety", 0, "coin.swift"),
     ("simulate coin.swift --model story --walks 9", 64, "a scenario cannot be simulated"),
-    ("merge deep.json", 65, "is not output of distcheck"),
+    ("merge deep.json", 65, "was not written by distcheck"),
   ])
   func exitCode(of command: String, code: Int, text: String) async throws {
     let outcome = try await Self.workspace.get().shell("\"$distcheck\" \(command) 2>&1")

@@ -22,8 +22,17 @@ public struct Progress {
     case growing = "making room for more states"
     case spilling = "moving states to disk"
     case merging = "looking up new states on disk"
-    case choosingTrees = "optimising state compression"
-    case goingOver = "switching to uncompressed storage"
+    case choosingTrees = "choosing how states are kept"
+    case goingOver = "going over to whole states"
+
+    /// The text of the progress line. The raw values are released API, so they cannot be reworded.
+    package var message: String {
+      switch self {
+      case .choosingTrees: "optimising state compression"
+      case .goingOver: "switching to uncompressed storage"
+      case .growing, .spilling, .merging: rawValue
+      }
+    }
   }
 }
 

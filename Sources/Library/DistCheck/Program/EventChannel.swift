@@ -98,7 +98,7 @@ final class EventChannel: Sendable {
     var event = Event.SearchProgress(
       distinctStates: progress.distinctStates, generatedStates: progress.generatedStates, depth: progress.depth,
       queued: progress.queued, seconds: progress.elapsed / .seconds(1), memory: progress.memory,
-      property: progress.property, activity: progress.activity?.rawValue)
+      property: progress.property, activity: progress.activity?.message)
     event.statesOfRanks = progress.statesOfRanks
     event.usesTables = progress.usesTables
     event.suggestions = suggestions?.json
