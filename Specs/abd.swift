@@ -1,24 +1,25 @@
 import DistCheck
 
-/// A register that processors share by sending messages. It works as long as a majority of the processors are up.
+/// A shared register implemented by message passing. It works as long as a majority of the processors are up.
 ///
-/// The algorithm of Attiya, Bar-Noy and Dolev (1995) for a single writer, and that of Lynch and Shvartsman (1997) for
-/// several writers, where a write begins with a query as well. This file follows the description of both algorithms in
-/// Kleppmann's lecture notes "Distributed Systems", section 6.2.
+/// The single-writer algorithm is due to Attiya, Bar-Noy and Dolev (1995). In the multi-writer version of Lynch and
+/// Shvartsman (1997), writes also begin with a query. We follow the description of both algorithms in Kleppmann's
+/// lecture notes "Distributed Systems", section 6.2.
 ///
-/// Every processor has a copy of the register. Reads and writes have two phases, and each phase needs answers from a
-/// majority:
-/// 1. Query: what is the newest copy that you have?
-/// 2. Record: keep this copy, unless yours is newer. A write records its value, and a read records what it is about to
-///    return.
+/// Every processor holds a copy of the register. Reads and writes have two phases, each of which waits for replies from
+/// a majority:
+/// 1. Query: ask the processors for their copies, and pick the newest.
+/// 2. Record: ask the processors to store a copy, unless their own is newer. A write records the new value, and a read
+///    records the value that it is about to return.
 ///
-/// Two majorities have a processor in common. So a query finds every copy whose record phase ended before the query
-/// began. If reads did not record what they return, the next read could miss it and return an older value: reads would
-/// go back in time.
+/// Because any two majorities intersect, a query cannot miss a copy whose record phase finished before the query began.
+/// If a read skipped the record phase, a later read could return an older value, and the register would appear to go
+/// back in time.
 ///
-/// Assumptions: messages are slow and reordered, and processors stop when they crash. A query and its answer are one
-/// step, as a slow answer is no different from a slow processor. Records are messages, because they may arrive long
-/// after their operation is over. Each writer writes once; reads have no bound.
+/// Assumptions: messages can be delayed and reordered, and crashed processors do not recover. A query and its reply are
+/// modelled as a single step, since a slow reply is indistinguishable from a slow processor. Record requests are
+/// explicit messages, because they may arrive long after their operation has completed. Each writer writes once, and
+/// the number of reads is unbounded.
 struct ABD<let processors: Int>: Specification {
   /// The number of writers. They are the lowest-numbered processors.
   var writers = 1
@@ -32,7 +33,7 @@ struct ABD<let processors: Int>: Specification {
 
   typealias Processor = ID<Participants, processors>
 
-  /// A value, and when it was written. Processors write their own names; before that the value is nil.
+  /// A value and its timestamp. Each processor writes its own ID, and the initial value is nil.
   struct Copy: Equatable {
     var timestamp: Bounded<0, processors> = 0
     var value: Processor? = nil
@@ -178,7 +179,7 @@ struct ABD<let processors: Int>: Specification {
     Model("no majority needed", ABD<2>(quorumSize: 1)).expects(.violates("linearizable"))
     Model("a majority crashes", ABD<3>(maxCrashes: 2)).expects(.violates("every operation returns"))
 
-    // To the others, a processor that has crashed just looks slow. So crashes matter for liveness alone.
+    // A crashed processor is indistinguishable from a slow one, so crashes affect only liveness.
     Model("two readers", ABD<3>(readers: 2, maxCrashes: 0))
       .expects(.holds, distinctStates: 55_310, generatedStates: 331_510, depth: 31)
     Model("two writers", ABD<3>(writers: 2, maxCrashes: 0))

@@ -6,8 +6,8 @@ import DistCheck
 /// The protocol of Bartlett, Scantlebury and Wilkinson (1969), as specified in Lamport's TLA+ module `AlternatingBit`.
 /// We use the same actions and names.
 ///
-/// Assumptions: messages and acknowledgements can be lost, but not duplicated, altered or reordered. A channel does not
-/// lose everything if the receiver keeps trying. A state constraint bounds the number of messages in flight.
+/// Assumptions: messages and acknowledgements can be lost, but not duplicated, altered or reordered. If the receiver
+/// keeps trying, some message eventually gets through. A state constraint bounds the number of messages in flight.
 ///
 /// - `limit`: the number of messages, or acknowledgements, in flight at which the constraint cuts off the search.
 struct AlternatingBit<let values: Int, let limit: Int>: Specification {

@@ -6,24 +6,25 @@ import DistCheck
 /// The protocols of Babaoglu and Toueg (1993), as specified in the TLA+ modules `ACP_SB` (simple broadcast) and
 /// `ACP_NB` (non-blocking) of https://github.com/tlaplus/Examples. We use the same actions and names.
 ///
-/// With a simple broadcast this is two-phase commit. The coordinator sends its decision to one participant after the
-/// other, and can die in between. A participant that has voted yes and hears nothing is then blocked. Another one may
-/// have received the decision, acted on it, and died.
+/// With a simple broadcast, the protocol is two-phase commit. The coordinator sends its decision to the participants
+/// one at a time, and may crash partway through. A participant that has voted yes but receives no decision is then
+/// blocked, because another participant may have acted on the decision before crashing.
 ///
-/// With a reliable broadcast, a participant first forwards the decision to all others, and only then acts on it. So if
-/// no live participant has heard of a decision, then no participant has acted on one, and it is safe to abort.
+/// With a reliable broadcast, each participant forwards the decision to all the others before acting on it. If no live
+/// participant has received a decision, then no participant can have acted on one, and it is safe to abort.
 ///
-/// Two-phase commit also terminates if crashed nodes restart and recover from their logs. The modules have no such
-/// actions. A participant logs its yes before it sends it, and the coordinator its commit. A node that finds no record
-/// presumes abort.
+/// Two-phase commit also terminates if crashed nodes restart and recover from their logs, which the TLA+ modules do not
+/// model. A participant logs a yes vote before sending it, and the coordinator does the same for a commit decision. A
+/// node that finds no log record presumes abort.
 ///
-/// Assumptions: every crash is detected, and no live node is mistaken for a crashed one. Only a restart loses messages.
-/// A participant's decision is durable, and no record is ever deleted. Only the number of restarts has to be bounded.
+/// Assumptions: every crash is detected, and no live node is mistaken for a crashed one. Messages are lost only on a
+/// restart. A participant's decision is durable, and no record is ever deleted. Only the number of restarts has to be
+/// bounded.
 struct AtomicCommitment<let participants: Int>: Specification {
   /// Whether participants forward the decision that they receive: the reliable broadcast.
   var forwards = true
   var forwardsFirst = true
-  /// Whether crashed nodes restart. Only the simple broadcast has rules for that.
+  /// Whether crashed nodes restart. Recovery is defined only for the simple broadcast.
   var restarts = false
 
   typealias Participant = ID<Participants, participants>

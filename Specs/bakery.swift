@@ -3,19 +3,18 @@ import DistCheck
 /// Lamport's bakery: a process that wants to enter the critical section takes a number, and the lowest number is served
 /// first.
 ///
-/// Lamport, "A New Solution of Dijkstra's Concurrent Programming Problem", 1974; labels and variables as in his PlusCal
-/// module `Bakery`. There, `flag` is what the paper calls "choosing".
+/// Lamport, "A New Solution of Dijkstra's Concurrent Programming Problem", 1974. Labels and variables follow his
+/// PlusCal module `Bakery`, in which `flag` corresponds to the paper's "choosing".
 ///
-/// Nobody hands out the numbers. A process reads the other processes' numbers one at a time, and takes a higher one.
-/// Two processes that do so concurrently can get the same number, and then the process ID breaks the tie. While a
-/// process is choosing, its flag is up, and the others wait to see which number it takes.
+/// There is no central ticket dispenser. Instead, a process reads the other processes' numbers one at a time and picks
+/// a higher one. Two processes that choose concurrently may pick the same number, in which case their IDs break the
+/// tie. A process raises its flag while it is choosing, so that the others wait to see its number.
 ///
-/// Each variable has one writer. It need not even be atomic: a process that reads it while it is written may see any
-/// value.
+/// Each variable has a single writer, and need not even be atomic: a read that overlaps a write may return any value.
 ///
-/// Assumptions: a process may stay in its noncritical section forever, but all its other steps are fair. Only numbers
-/// are bounded: they can rise forever while the bakery is never empty. Mutual exclusion is proved for any number of
-/// steps, also with higher numbers and with reads that overlap writes:
+/// Assumptions: a process may stay in its noncritical section forever, but all its other steps are fair. The only bound
+/// is on ticket numbers, which can grow indefinitely if the bakery never empties. These commands prove mutual exclusion
+/// for executions of any length, with larger ticket numbers and with reads that overlap writes:
 ///
 ///     distcheck prove Specs/bakery.swift -D highestNumber=100
 ///     distcheck prove Specs/bakery.swift --model "reads that overlap writes" -D processes=3
@@ -23,7 +22,7 @@ struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
   var looksAtFlag = true
   /// Whether the process ID breaks a tie between equal numbers.
   var breaksTies = true
-  /// Whether a read sees the old or the new value of a variable that is being written, and nothing else.
+  /// Whether a read that overlaps a write must return either the old or the new value.
   var isAtomic = true
 
   enum Processes {}

@@ -4,20 +4,20 @@ import DistCheck
 /// can delay it forever.
 ///
 /// Ben-Or's protocol (1983), as described in Abraham, Ben-David and Yandamuri, "Asynchronous Agreement Part Two:
-/// Ben-Or's protocol", 2022. They have n = 2t + 1 processes, of which t may crash; here t < n/2. Each process has its
-/// own coin. No process knows who has crashed, and none waits for more than n - t messages. ``FLP`` shows that no fixed
-/// rule can take the place of the coin.
+/// Ben-Or's protocol", 2022. They assume n = 2t + 1 processes, of which t may crash, whereas we allow any t < n/2. Each
+/// process has its own coin. Processes cannot detect crashes, so they never wait for more than n - t messages. ``FLP``
+/// shows that no deterministic rule can replace the coin.
 ///
 /// The safety and liveness checks try every sequence of tosses, and so find runs without a decision. Those runs have
 /// probability 0, even if the order of steps and the crashes are chosen by an adversary who sees every past toss.
 ///
-/// Assumptions: no message is lost, but a message can take any time. A process sends to all in one step, and receives
-/// any n - t messages in one step. In our version, a process that has decided sends its messages of the next round, and
-/// stops.
+/// Assumptions: messages are never lost, but can be delayed arbitrarily. A broadcast is a single step, and so is
+/// receiving any n - t messages. In our version, a process that has decided sends its messages for the next round and
+/// then halts.
 ///
-/// Rounds have no bound, because they are counted from the round of the slowest process. Nobody is more than one round
-/// ahead of it. This loses no outcomes: a message only matters in its own round, so a slow process could just as well
-/// have taken its steps earlier.
+/// The number of rounds is unbounded, because rounds are numbered relative to the slowest process. No process may run
+/// more than one round ahead. This restriction does not rule out any outcome: a message matters only in its own round,
+/// so a slow process could equally well have taken its steps earlier.
 struct BenOr<let n: Int>: Specification {
   /// How many processes may crash.
   var t = (n - 1) / 2
@@ -41,7 +41,7 @@ struct BenOr<let n: Int>: Specification {
   }
 
   struct Locals: Variables {
-    /// The value that the process favours. In the beginning that is its input.
+    /// The process's preferred value, which is initially its input.
     var x: Value?
     var decision: Value?
   }
@@ -177,7 +177,7 @@ struct BenOr<let n: Int>: Specification {
     Model("a majority crashes", BenOr<3>()).faults([.crash: 2]).checking("agreement").expects(.deadlocks)
 
     let exchange = ["report", "propose", "count"].flatMap { line in ["\(line)(p0*)", "\(line)(p1*)"] }
-    // With one process gone, the other two have no choice of messages. Only their coins can bring them together.
+    // After one crash, the other two processes must receive each other's messages. Only the coins can make them agree.
     Scenario("an unlucky round, and a lucky one", BenOr<3>()) {
       Check("the inputs differ") { s in s.process[0].x == 0 && s.process[1].x == 1 }
       "crash(p2)"

@@ -1,10 +1,10 @@
 import DistCheck
 
-/// The rate of false positives of a Bloom filter with m bits, n elements and k hash functions.
+/// The false-positive rate of a Bloom filter with m bits, n elements and k hash functions.
 ///
-/// The usual formula, (1 - (1 - 1/m)ᵏⁿ)ᵏ, treats the bits of a query as independent. They are not, and the true rate is
-/// higher for k > 1. That matters in small filters. See the abstract of Christensen, Roginsky and Jimeno, "A New Analysis of
-/// the False-Positive Rate of a Bloom Filter", 2010.
+/// The usual formula, (1 - (1 - 1/m)ᵏⁿ)ᵏ, assumes that the bits tested by a query are independent. They are not, and
+/// the true rate is higher for k > 1. The difference is significant for small filters. See the abstract of Christensen,
+/// Roginsky and Jimeno, "A New Analysis of the False-Positive Rate of a Bloom Filter", 2010.
 ///
 /// Assumptions: all hash values are independent and uniform, so two hashes of one element can collide. The bits are
 /// symmetric, so the state only counts how many are set.

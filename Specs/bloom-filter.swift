@@ -2,20 +2,21 @@ import DistCheck
 
 /// A Bloom filter represents a set of keys in a few bits. It can give false positives, but never false negatives.
 ///
-/// Bloom's filter (1970), and the counting filter of Fan, Cao, Almeida and Broder for deletion. Both are as described
-/// in Fan, Andersen, Kaminsky and Mitzenmacher, "Cuckoo Filter: Practically Better Than Bloom", 2014.
+/// We model Bloom's original filter (1970) and the counting filter of Fan, Cao, Almeida and Broder, which supports
+/// deletion. Both are as described in Fan, Andersen, Kaminsky and Mitzenmacher, "Cuckoo Filter: Practically Better Than
+/// Bloom", 2014.
 ///
-/// Hash functions give each key a few cells. Inserting a key sets its cells; a key may be in the set if all of its
-/// cells are set. Deleting a key by clearing its cells is wrong, because other keys can share them. If the cells are
-/// counters instead of bits, a deletion decrements them. But counters are small: a full counter misses further
-/// insertions, and then drops to zero too early.
+/// Hash functions map each key to a few cells. An insertion sets those cells, and a lookup reports that a key may be
+/// present if all its cells are set. A key cannot safely be deleted by clearing its cells, because other keys may share
+/// them. A counting filter replaces the bits with counters, which a deletion decrements. The counters are small,
+/// however: a saturated counter misses further insertions, and later drops to zero too early.
 ///
-/// Checked for all hash functions that give each key one or two cells.
+/// The check covers every hash function that maps each key to one or two cells.
 struct BloomFilter<let keys: Int, let cells: Int>: Specification {
-  /// How far a cell can count. With 1, cells are bits.
+  /// The maximum value of a cell. If it is 1, the cells are bits.
   var maxCount = 3
   var deletes = true
-  /// Whether keys are deleted only if they are in the set. Otherwise it is enough that the filter says so.
+  /// Whether only true members are deleted. Otherwise a false positive can be deleted too.
   var deletesOnlyMembers = true
   /// Whether a full counter stays full forever.
   var fullStaysFull = false

@@ -1,25 +1,25 @@
 import DistCheck
 
-/// The bully algorithm: the highest node that is up makes itself the coordinator, whatever the others are doing. There
-/// is never more than one coordinator, as long as every node answers in time or is down.
+/// The bully algorithm: the highest-numbered live node makes itself the coordinator, overriding all the others. There
+/// is never more than one coordinator, provided that every live node responds in time.
 ///
 /// Garcia-Molina's algorithm (1982), as described in the notes on Stoller's version of it at
 /// https://github.com/chlin501/bully.
 ///
-/// A node that has lost its coordinator asks all higher nodes whether they are up. If one answers, that node takes over
-/// the election. Otherwise the node halts all lower ones, makes itself the coordinator, and then tells them. A node
-/// that recovers from a crash does the same.
+/// A node starts an election when it loses its coordinator or recovers from a crash. It first contacts all
+/// higher-numbered nodes. If one of them responds, that node takes over the election. Otherwise the initiator halts all
+/// lower-numbered nodes, becomes the coordinator, and announces the result to them.
 ///
-/// The algorithm promises two things. At any time, all nodes that have a coordinator have the same one. And when nodes
-/// have neither crashed nor recovered for long enough, all that are up have a coordinator. Before that, some can still
-/// follow a node that has crashed.
+/// The algorithm provides two guarantees. First, all nodes that have a coordinator always agree on which node it is.
+/// Second, after a long enough period without crashes or recoveries, every live node has a coordinator. Until then,
+/// some nodes may still follow a coordinator that has crashed.
 ///
 /// Many textbooks omit the step that halts the lower nodes. A node that recovers can then become a second coordinator,
 /// alongside the one that was elected while it was down.
 ///
-/// Assumptions: a node that is up answers at once, and the caller waits long enough for the answer. So a call is one
-/// step, and a node that does not answer is down. The tasks that a new coordinator hands out are left out. No bounds
-/// are needed.
+/// Assumptions: a live node responds immediately, and the caller waits long enough for the response. A call is
+/// therefore a single step, and a node that does not respond must be down. We do not model the tasks that a new
+/// coordinator assigns. The state space is finite without any extra bounds.
 struct Bully<let nodes: Int>: Specification {
   var halts = true
   /// Whether a node calls others from the highest to the lowest. Otherwise it calls them in any order.

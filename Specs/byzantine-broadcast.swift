@@ -3,12 +3,13 @@ import DistCheck
 /// Reliable broadcast with Byzantine processes. If one correct process accepts a message, they all do, and none accepts
 /// a message that was never sent.
 ///
-/// One round of the broadcast of Srikanth and Toueg (1987), as specified in the TLA+ module `bcastByz` by Konnov, Tran
-/// and Widder, 2016. We use the same rules and names.
+/// One round of the broadcast protocol of Srikanth and Toueg (1987), as specified in the TLA+ module `bcastByz` by
+/// Konnov, Tran and Widder, 2016. We use the same rules and names.
 ///
-/// Assumptions: N > 3T and F <= T, where N processes are meant to tolerate T faults, and F of them are actually faulty.
-/// Messages between correct processes eventually arrive, and no process can impersonate another. Any of the processes
-/// may be the faulty ones, and they can send anything to anyone. No bounds are needed.
+/// Assumptions: N > 3T and F <= T, where N is the number of processes, T the number of faults tolerated, and F the
+/// number of processes that are actually faulty. Messages between correct processes eventually arrive, and no process
+/// can impersonate another. Any of the processes may be faulty, and a faulty process can send anything to anyone. No
+/// bounds are needed.
 struct ByzantineBroadcast<let n: Int>: Specification {
   typealias Process = ID<Participants, n>
   /// In `v0`, a process has not heard from the broadcaster, and in `v1` it has. In `se`, it has sent its echo. In `ac`,
@@ -98,8 +99,8 @@ struct ByzantineBroadcast<let n: Int>: Specification {
       }
     }
     if f <= t {
-      // The proof of relay rests on this: these echoes reach every correct process, and make it send its own. Relay
-      // alone would not notice that N - 2T echoes are too few to accept, unless there are seven processes.
+      // The proof of the relay property relies on this lemma: these echoes reach every correct process and make it echo
+      // too. Without the lemma, it would take seven processes to show that accepting after N - 2T echoes is wrong.
       Always("a process that accepts has the echoes of N - 2T correct ones") { s in
         s.corr.allSatisfy { p in s.pc[p] != .ac || s.rcvd[p].intersection(s.corr).count >= n - 2 * t }
       }

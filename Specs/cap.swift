@@ -7,9 +7,10 @@ import DistCheck
 /// Services", 2002. Consistent means linearizable. Available means that every request to a node is answered eventually,
 /// even if a partition lasts forever. ``CutOff``, at the end of this file, is their proof.
 ///
-/// This specification is their centralised algorithm, of sections 3.2.1, 4.3 and 4.4. Node 0 keeps a register. Each
-/// node has a client, and forwards its reads and writes to node 0. A node sees only the messages that it receives, so
-/// it cannot tell a lost reply from a slow one. It can either wait, or answer alone from its local copy:
+/// This specification models their centralised algorithm (sections 3.2.1, 4.3 and 4.4). Node 0 stores a register. Each
+/// node serves one client, whose reads and writes it forwards to node 0. Since a node sees only the messages that it
+/// receives, it cannot distinguish a lost reply from a slow one. It must either keep waiting or answer from its local
+/// copy:
 ///
 /// | a node answers alone | delays        | no message is lost             | partition                  |
 /// |----------------------|---------------|--------------------------------|----------------------------|
@@ -18,21 +19,21 @@ import DistCheck
 /// | after a timeout      | have a bound  | consistent and available       | not consistent (theorem 2) |
 /// | at once              | any           | not consistent                 | not consistent             |
 ///
-/// So timeouts do not refute the theorem. With a known bound on delays they confine the damage to executions that lose
-/// a message. The last row gives up consistency for speed. This is the "else" of PACELC (Abadi, "Consistency Tradeoffs
-/// in Modern Distributed Database System Design", 2012).
+/// Timeouts therefore do not circumvent the theorem, but if delays have a known bound, they confine the damage to
+/// executions that lose a message. The last row trades consistency for latency. This is the "else" of PACELC (Abadi,
+/// "Consistency Tradeoffs in Modern Distributed Database System Design", 2012).
 ///
-/// Unlike the paper, we number the requests, so that a node can retry them until a partition is over. If a node has
-/// confirmed several writes alone, it retries only the last. We check that consistency returns after a partition, but
-/// not how soon. We assume that nodes do not crash, and that their steps take no time. The number of operations is
-/// bounded.
+/// Unlike the paper, we number the requests, so that a node can retry them until a partition heals. If a node has
+/// acknowledged several writes locally, it retries only the last. We check that consistency is restored after a
+/// partition, but not how quickly. We assume that nodes do not crash, and that their steps take no time. The number of
+/// operations is bounded.
 ///
 /// The models are in `Companions/cap-models.swift`.
 struct ReplicatedRegister<let nodes: Int>: Specification {
   var canPartition = true
-  /// Whether a node answers alone when it has waited too long.
+  /// Whether a node answers from its local copy after a timeout.
   var timesOut = false
-  /// Whether a node answers alone without waiting.
+  /// Whether a node answers from its local copy without waiting.
   var answersAtOnce = false
   /// Whether nodes have timers, and a message arrives within `maxDelay` ticks unless it is lost. The paper calls this
   /// partially synchronous. Otherwise the network is asynchronous, and a timeout can come at any moment.
@@ -62,7 +63,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
     var request = Node.Map<Request?>(nil)
     var waited = Node.Map<Number>(0)
     var lastNumber = Node.Map<Number>(0)
-    /// A write that a node has confirmed alone, and that node 0 has not acknowledged yet.
+    /// A write that a node has confirmed locally, and that node 0 has not acknowledged yet.
     var unacknowledged = Node.Map<Request?>(nil)
     /// The number of the last write that node 0 has applied for each node.
     var applied = Node.Map<Number>(0)
@@ -243,21 +244,21 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
 }
 
 /// The proof of the CAP theorem and of its corollary. A client of node 0 writes 1, and a client of node 1 reads. Each
-/// node tells the other one, and answers its client when the reply arrives.
+/// node notifies the other, and answers its client when the reply arrives.
 ///
-/// What can a node do while it hears nothing? Node 1 cannot know whether there was a write, so its answer does not
-/// depend on that: it answers 0, answers 1, or does not answer. Node 0 cannot know whether anybody reads: it confirms
-/// the write, or it does not. Every algorithm behaves like one of these six combinations.
+/// Consider a node that receives no messages. Node 1 cannot know whether a write has occurred, so it must behave the
+/// same way in either case: return 0, return 1, or never respond. Likewise, node 0 cannot know whether a read has
+/// occurred, and either confirms the write or does not. Every algorithm behaves like one of these six combinations.
 ///
 /// Theorem 1: if all messages are lost, each of the six combinations is either inconsistent or unavailable. Corollary
-/// 1.1: the two that are available are not consistent even if every message arrives, because a message can come after
-/// both answers.
+/// 1.1: the two available combinations are inconsistent even if every message arrives, because a message can be delayed
+/// until both nodes have responded.
 struct CutOff: Specification {
   enum Answer: Enumeration { case zero, one, none }
 
-  /// Whether node 0 confirms a write although it has heard nothing.
+  /// Whether node 0 confirms a write without having heard from node 1.
   var confirms = true
-  /// What node 1 answers to a read if it has heard nothing.
+  /// How node 1 responds to a read without having heard from node 0.
   var answer = Answer.zero
   /// Whether every message arrives eventually. Otherwise none does.
   var delivers = false

@@ -1,18 +1,19 @@
 import DistCheck
 
-/// A cascading failure: one service of a chain hangs, and takes down all services in front of it. Circuit breakers stop
-/// that. Both patterns are Nygard's; ``CircuitBreaker`` has a single breaker in more detail.
+/// A cascading failure: one service in a chain hangs and takes down every service upstream. Circuit breakers stop the
+/// cascade. Both patterns are due to Nygard. ``CircuitBreaker`` models a single breaker in more detail.
 ///
-/// Requests enter at the first service, and each needs the chain up to some depth. A service has few workers, and a
-/// worker waits while it calls the next service. So the caller of a service that hangs runs out of workers. Then its
-/// own caller waits too, even for requests that do not need the broken service.
+/// Each request enters at the first service and travels some distance down the chain. A service has a small pool of
+/// workers, and a worker blocks while it calls the next service. When a service hangs, its caller therefore runs out of
+/// workers. This in turn blocks the next service upstream, even for requests that do not need the failed service.
 ///
-/// Timeouts alone do not help, because the next request takes the worker that a timeout has freed. A breaker opens
-/// after some timeouts in a row. Then the service answers with a fallback, and risks only one worker on trial calls.
+/// Timeouts alone do not help, because a worker freed by a timeout is taken by the next request. A breaker opens after
+/// several consecutive timeouts. The service then returns a fallback response, and ties up only one worker in trial
+/// calls.
 ///
-/// Assumptions: healthy services are much faster than arrivals and timeouts. Of nested calls, the innermost times out
-/// first. Requests of each depth keep coming, at any rate. Only the last service hangs, perhaps forever. No bounds are
-/// needed.
+/// Assumptions: the response time of a healthy service is much shorter than both the timeout and the interval between
+/// requests. When calls are nested, the innermost call times out first. Requests of every depth keep arriving, at an
+/// arbitrary rate. Only the last service can hang, possibly forever. No bounds are needed.
 struct CascadingFailure<let services: Int>: Specification {
   var hasBreakers = true
   /// The number of consecutive failures after which a breaker opens.
@@ -43,7 +44,7 @@ struct CascadingFailure<let services: Int>: Specification {
     func busyWorkers(_ i: Service) -> Int { waiting.count { $0.at.index >= i.index } }
     func workers(_ i: Service) -> Int { services - i.index }
     func accepts(_ i: Service) -> Bool { healthy.contains(i) && busyWorkers(i) < workers(i) }
-    /// The position of the first waiting request that can go on.
+    /// The position of the first waiting request that can proceed.
     var ready: Int? { (0..<waiting.count).first { accepts(waiting[$0].at.next) } }
     var healthy: Service.Set { Service.Set { $0.next != 0 || !isLastHung } }
   }
@@ -138,7 +139,7 @@ struct CascadingFailure<let services: Int>: Specification {
       .refutes("the first service stands")
     Model("as many trial calls as workers", CascadingFailure<3>(trials: 2)).faults([.pause: 1])
       .refutes("all healthy services stand")
-    // The errors of the last service open the breaker of the first.
+    // Errors from the last service trip the first service's breaker.
     Model("breakers without fallbacks", CascadingFailure<3>(hasFallback: false)).faults([.pause: 1])
       .refutes("no healthy service is cut off")
 

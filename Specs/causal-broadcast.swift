@@ -2,22 +2,22 @@ import DistCheck
 
 /// Causal broadcast: nobody sees an answer before its question.
 ///
-/// The protocol CBCAST of Birman, Schiper and Stephenson (1991), as described in Birman, "A History of the Virtual
+/// The CBCAST protocol of Birman, Schiper and Stephenson (1991), as described in Birman, "A History of the Virtual
 /// Synchrony Replication Model". Here the group's membership is fixed. VT stands for vector timestamp.
 ///
-/// Everything that a process has delivered when it sends a message may have led to that message. The message carries
-/// the process's vector, which counts those messages by sender. A receiver delays the message until it has delivered at
-/// least as many from each sender.
+/// A message may depend causally on every message that its sender has already delivered. It therefore carries the
+/// sender's vector timestamp, which counts the messages delivered from each process. The receiver holds the message
+/// back until it has delivered at least as many messages from each process.
 ///
-/// A channel that keeps its order (FIFO), such as TCP, is not enough. Process 0 asks, 1 answers, and 2 hears from 1
-/// first: each channel has carried a single message.
+/// FIFO channels, such as TCP connections, are not enough. Suppose that process 0 asks a question and process 1 answers
+/// it. Process 2 may receive the answer first, even though each channel has carried only one message.
 ///
-/// Assumptions: no message is lost. Messages are reordered at will, and in one model they arrive twice. A message that
-/// is delayed stays in the network here. Process failures are not modelled here; see ``VirtualSynchrony``. Only the
-/// number of messages is bounded.
+/// Assumptions: messages are never lost, but can be reordered arbitrarily, and one model also duplicates them. A
+/// message that is held back simply stays in the network. Process failures are not modelled; see ``VirtualSynchrony``.
+/// Only the number of messages is bounded.
 struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
-  /// Whether a receiver waits for the messages of others that the sender had delivered. Otherwise it waits only for
-  /// earlier ones of the same sender, as on FIFO channels.
+  /// Whether a receiver waits for every message that the sender had delivered. Otherwise it waits only for earlier
+  /// messages from the same sender, as with FIFO channels.
   var waitsForOthers = true
   var transport = Transport.unordered
 
@@ -34,7 +34,7 @@ struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
   }
 
   struct State: BitwiseCopyable {
-    /// How many messages of each sender a process has delivered, its own included.
+    /// The number of messages that each process has delivered from each sender, including itself.
     var VT = Process.Map<VectorTime>(VectorTime())
     var network: Network<6, Packet<Process, Timestamped>>
 
@@ -45,7 +45,7 @@ struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
     var sent: Bounded<0, messages> = 0
     @Ghost var deliveries = Process.Map<Int>(0)
 
-    /// Whether no earlier message of the same sender is missing.
+    /// Whether all earlier messages from the same sender have been delivered.
     func isNext(_ m: Packet<Process, Timestamped>) -> Bool { m.body.VT[m.from] == VT[m.to][m.from] + 1 }
     /// Whether the receiver has delivered all messages from other processes that the sender had delivered.
     func hasPast(_ m: Packet<Process, Timestamped>) -> Bool {
@@ -107,7 +107,7 @@ struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.sent == .max }
 
   static var models: Models {
-    // causal-broadcast.py, an independent search that has no vectors, has found the same counts.
+    // The counts match those of causal-broadcast.py, an independent search that does not use vector timestamps.
     Model("causal order", CausalBroadcast<3, 3>())
       .expects(.holds, distinctStates: 2_285, generatedStates: 5_617, depth: 10)
     Model("FIFO order", CausalBroadcast<3, 3>(waitsForOthers: false))

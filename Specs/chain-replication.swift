@@ -1,25 +1,25 @@
 import DistCheck
 
-/// Chain replication: updates enter at the head of a chain of servers, and are passed on to the tail, which answers.
+/// Chain replication: updates enter at the head of a chain of servers and propagate to the tail, which sends the reply.
 ///
 /// Van Renesse and Schneider, "Chain Replication for Supporting High Throughput and Availability", 2004. As in the
-/// paper, `hist` is the sequence of updates that a server has. Here it is also what the object holds.
+/// paper, `hist` is the sequence of updates that a server has applied. Here it also serves as the value of the object.
 ///
-/// No server has an update that its predecessor lacks. So all servers have what the tail has, and the tail alone can
-/// answer queries. When a server fails, a master takes it out of the chain:
-/// - If the head fails, its successor is the new head. Clients resend the updates that only the old head had.
-/// - If the tail fails, its predecessor is the new tail.
-/// - If a server in the middle fails, its predecessor sends its successor the updates that the successor lacks.
+/// A server never has an update that its predecessor lacks. Any update at the tail is therefore on every server, and
+/// the tail can answer queries by itself. When a server fails, a master removes it from the chain:
+/// - If the head fails, its successor becomes the head. Clients resend any updates that only the old head had.
+/// - If the tail fails, its predecessor becomes the tail.
+/// - If a middle server fails, its predecessor sends the missing updates to its successor.
 ///
 /// In CRAQ every server answers queries. A server that has updates which the tail may lack is dirty, and first asks the
 /// tail for its latest version. (Terrace and Freedman, "Object Storage on CRAQ", 2009.)
 ///
-/// Assumptions: servers are fail-stop. They halt when they fail, and the master notices that without mistakes. The
-/// master itself does not fail. Links lose nothing and keep the order, so that sending and receiving are one step. A
-/// query is one step as well: if an instantaneous query is linearizable, so is a slower one.
+/// Assumptions: servers are fail-stop, meaning that a failed server halts and the master reliably detects the failure.
+/// The master itself never fails. Links are reliable and FIFO, so sending and receiving are modelled as a single step.
+/// A query is also a single step: if an instantaneous query is linearizable, so is a slower one.
 ///
-/// Not modelled: servers that join the chain, and acknowledgements, which let a server forget what the tail has. Each
-/// client sends one update.
+/// Not modelled: adding servers to the chain, and acknowledgements, which let a server discard updates that have
+/// reached the tail. Each client sends one update.
 struct ChainReplication<let servers: Int, let clients: Int>: Specification {
   /// Whether a server resends the updates that were lost with its successor.
   var sendsAgain = true
@@ -36,7 +36,7 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
   typealias Client = ID<Clients, clients>
   typealias Updates = Log<clients, Client>
 
-  /// What a single server would store.
+  /// The sequential specification: the object as an unreplicated server would store it.
   struct Object: SequentialObject {
     enum Operation { case query, update(Client) }
     enum Response: Equatable { case ok, value(Updates) }
@@ -51,7 +51,7 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
   }
 
   struct State: Variables {
-    /// The servers that the master has not taken out, in the order of their numbers.
+    /// The servers that the master has not removed. They form the chain in numerical order.
     var chain = Server.Set.all
     var failed = Server.Set()
     var hist = Server.Map(Updates())
@@ -91,7 +91,7 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    /// The head receives an update. The client sends it until it has an answer.
+    /// The head receives an update. The client retries until it gets a reply.
     Action("Update", for: Client.self, Server.self, fairness: .weak.each(0)) { s, c, i in
       s.isHead(i) && !s.hist[i].contains(c) && !s.answered.contains(c)
     } then: { s, c, i in
@@ -179,7 +179,7 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
     // The old tail answers queries, and does not hear of new updates.
     Model("the master takes out a live tail", ChainReplication<3, 2>()).faults([.pause: 1])
       .expects(.violates("linearizable"))
-    // A server shows an update that the next one does not have yet.
+    // A server exposes an update that its successor has not received yet.
     Model("any server answers queries", ChainReplication<3, 2>(queries: .anyServer)).faults(.none)
       .expects(.violates("linearizable"))
     Model("any server answers queries, as in CRAQ", ChainReplication<3, 2>(queries: .apportioned)).faults([.crash: 2])

@@ -3,23 +3,23 @@ import DistCheck
 
 /// A corrected version of Chord, whose ring never falls apart.
 ///
-/// Zave's correction, as specified in her "Model in Alloy of a Correct Version of the Chord Ring-Maintenance Protocol",
-/// 2016; we use the same actions and properties. ``Chord`` is the protocol as it was published. It explains the ring,
-/// and has its invariants. The main differences are:
-/// - A node copies whole successor lists. So its own list is always full, and in order.
-/// - It asks a new successor for its list before it uses it. So it notices if that node is dead.
-/// - The ring begins with more members than a list holds. It always keeps that many principals, which are the members
-///   that no list skips.
+/// This is Zave's correction, from her "Model in Alloy of a Correct Version of the Chord Ring-Maintenance Protocol",
+/// 2016. We use the same actions and properties. ``Chord`` models the original protocol, explains the ring and defines
+/// its invariants. The main differences are:
+/// - A node copies entire successor lists, so its own list is always full and correctly ordered.
+/// - A node fetches a new successor's list before adopting that successor, and so detects if it is dead.
+/// - The initial ring has more members than fit in a successor list, and the ring always retains that many principals.
+///   A principal is a member that no successor list skips.
 ///
-/// Assumptions: a node can tell whether another is alive. No failure leaves a member without any live successor. In one
-/// step a node asks one other node for its pointers. Messages are left out, and a node that is notified rectifies its
-/// predecessor at once.
+/// Assumptions: failure detection is perfect, and a failure never leaves a member without a live successor. In each
+/// step, a node queries the pointers of one other node. Messages are not modelled, so a notified node rectifies its
+/// predecessor pointer immediately.
 struct CorrectChord<let nodes: Int>: Specification {
-  /// How many members the ring has at first, and how many principals it keeps.
+  /// The initial size of the ring, which is also the minimum number of principals.
   var base = 3
   /// Whether failures must leave `base` principals. Otherwise they must leave `base` members of any kind.
   var keepsPrincipals = true
-  /// Whether a node asks a new successor for its list before it uses it.
+  /// Whether a node fetches a new successor's list before adopting that successor.
   var asksSuccessor = true
   /// Whether every failure leaves each member a live successor. Otherwise both nodes of a list can fail.
   var keepsSuccessor = true
@@ -35,7 +35,7 @@ struct CorrectChord<let nodes: Int>: Specification {
     /// The successors that a member knows, nearest first.
     var succ = Node.Map(Successors())
     var prdc = Node.Map<Node?>(nil)
-    /// A closer successor that a member has heard of, and is going to ask.
+    /// A closer successor that a member has discovered but not yet queried.
     var saved = Node.Map<Node?>(nil)
 
     var pointers: Chord<nodes>.State { Chord.State(members: members, succ: succ, prdc: prdc) }
@@ -69,7 +69,7 @@ struct CorrectChord<let nodes: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    // Node n has found the member m that comes before it, and takes over its list.
+    // Node n has found the preceding member m, and copies its successor list.
     Action("Join", for: Node.self, Node.self) { s, n, m in
       !s.members.contains(n) && s.members.contains(m) && between(m, n, s.succ[m][0])
     } then: { s, n, m in
@@ -122,7 +122,7 @@ struct CorrectChord<let nodes: Int>: Specification {
 
   var properties: Properties<State> {
     chord.invariants { s in s.pointers }
-    // The proof rests on this: no repair makes a list skip a principal.
+    // The key lemma of the proof: a repair never causes a list to skip a principal.
     if keepsPrincipals { Always("enough principals") { s in principals(s).count >= base } }
     if keepsPrincipals && asksSuccessor {
       Always("a list is in order, and has no node twice") { s in

@@ -3,20 +3,20 @@ import DistCheck
 /// Chord as originally published. When nodes join and fail, its ring can fall apart.
 ///
 /// Stoica et al., "Chord: A Scalable Peer-to-peer Lookup Service for Internet Applications", 2001; `Flush` is from
-/// later versions. Zave found out that it breaks (2012). This file follows her Alloy model of the published protocol;
-/// we use the same actions and properties. ``CorrectChord`` is her corrected protocol.
+/// later versions. Zave showed that the protocol is incorrect (2012). This file follows her Alloy model of the
+/// published protocol; we use the same actions and properties. ``CorrectChord`` is her corrected protocol.
 ///
-/// Nodes have places on a circle, as in ``ConsistentHashing``. But each knows only a few others: the next two after it,
-/// which are its successors, and its predecessor. A new member begins with one successor. The others learn of it one
-/// after the other, when they stabilize.
+/// Nodes are arranged on a circle, as in ``ConsistentHashing``, but each node knows only its predecessor and its two
+/// nearest successors. A new member starts with a single successor. The other nodes gradually learn about the new
+/// member as they stabilize.
 ///
-/// Assumptions: a node can tell whether another is alive. No failure leaves a member without any live successor.
-/// Messages are left out: a node reads the pointers of others, and notifies them, at once. Lookups are left out, as
-/// they find every key once the ring is right.
+/// Assumptions: failure detection is perfect, and a failure never leaves a member without a live successor. Messages
+/// are not modelled: a node reads other nodes' pointers and notifies them instantaneously. We also omit lookups, since
+/// they find every key once the ring is correct.
 struct Chord<let nodes: Int>: Specification {
-  /// How many members the ring has at first. It never has fewer.
+  /// The initial and minimum number of members.
   var minMembers = 2
-  /// Whether a node takes a successor from another only if that successor is alive. The paper does not say so.
+  /// Whether a node checks that a new successor is alive before adopting it. The paper does not specify this check.
   var asksSuccessor = true
 
   typealias Node = ID<Nodes, nodes>
@@ -40,19 +40,19 @@ struct Chord<let nodes: Int>: Specification {
       return reached
     }
 
-    /// The members that reach themselves. The others are appendages: they have joined, but the ring does not know them
-    /// yet.
+    /// The members that can reach themselves by following successors. The others are appendages, which have joined but
+    /// are not yet known to the ring.
     var ring: Node.Set { Node.Set { n in reachable(from: n).contains(n) } }
   }
 
-  /// Whether b is on the way around the circle from a to c.
+  /// Whether b lies between a and c on the circle.
   func between(_ a: Node, _ b: Node, _ c: Node) -> Bool {
     var n = a.next
     while n != b && n != c { n = n.next }
     return n != c
   }
 
-  /// A list of node m, followed by as many of the others as fit.
+  /// A successor list that starts with node m, followed by as many of the others as fit.
   func list(_ m: Node, _ others: Successors) -> Successors {
     var list = Successors()
     list.enqueue(m)
@@ -60,7 +60,7 @@ struct Chord<let nodes: Int>: Specification {
     return list
   }
 
-  /// A ring in which all pointers are right.
+  /// A ring in which all pointers are correct.
   func ideal(_ members: Node.Set) -> State {
     var s = State(members: members)
     for n in members {
@@ -79,7 +79,7 @@ struct Chord<let nodes: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    // Node n has found the member m that comes before it, and takes over its successor.
+    // Node n has found the preceding member m, and adopts its successor.
     Action("Join", for: Node.self, Node.self) { s, n, m in
       !s.members.contains(n) && s.members.contains(m) && between(m, n, s.succ[m][0])
         && (s.members.contains(s.succ[m][0]) || !asksSuccessor)
@@ -87,7 +87,7 @@ struct Chord<let nodes: Int>: Specification {
       s.members.insert(n)
       s.succ[n].enqueue(s.succ[m][0])
     }
-    // If the successor's predecessor is closer, it is the new successor. It is notified that n may be its predecessor.
+    // Node n adopts its successor's predecessor if that is closer, and then notifies its successor.
     Action("Stabilize", for: Node.self, fairness: .weak.each) { s, n in
       s.members.contains(n) && s.members.contains(s.succ[n][0])
     } then: { s, n in

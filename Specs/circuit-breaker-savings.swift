@@ -1,19 +1,19 @@
 import DistCheck
 
-/// The benefits and the costs of a circuit breaker. It spares a dead service most calls. In return it turns away calls
-/// for a while after the service is back.
+/// The benefits and costs of a circuit breaker. It shields a failed service from most calls, but also rejects calls for
+/// a while after the service has recovered.
 ///
-/// The breaker opens after some failures in a row, and refuses calls for a pause. Then it lets one call through, and opens
-/// again if that fails. ``CircuitBreaker`` checks such a state machine against concurrent calls.
+/// The breaker opens after several consecutive failures, and rejects calls for a fixed period. It then allows one trial
+/// call, and reopens if that call fails. ``CircuitBreaker`` checks this kind of state machine under concurrent calls.
 ///
-/// Assumptions: there is one call in each tick. The service goes down and comes back at random, whatever its load is.
+/// Assumptions: there is one call per tick. The service fails and recovers at random, independently of its load.
 ///
 ///     distcheck Specs/circuit-breaker-savings.swift -D pause=0...20 --plot breaker.svg
 struct CircuitBreakerSavings: Specification {
   var threshold = 2
   /// How long the breaker stays open, in ticks.
   var pause = 3
-  /// The probabilities of going down, and of coming back, in a tick.
+  /// The probabilities of failure and recovery per tick.
   var outage: Fraction = 1 / 100
   var recovery: Fraction = 1 / 10
 

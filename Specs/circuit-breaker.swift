@@ -1,23 +1,23 @@
 import DistCheck
 
-/// A circuit breaker sits between callers and a service. After some failures in a row it opens: calls then fail at
-/// once, and the service is left alone until it has recovered.
+/// A circuit breaker sits between callers and a service. It opens after several consecutive failures. Calls then fail
+/// immediately, and the service is left alone until it has recovered.
 ///
 /// Nygard's pattern, as implemented in https://github.com/sony/gobreaker. After a timeout the breaker is half-open: it
 /// lets a trial call through. If the trial succeeds the breaker closes, and if it fails the breaker opens again.
 ///
-/// A service that has just restarted is weak, because its caches are empty. Here it goes down again if it gets a second
-/// call before it has answered the first. So callers that try repeatedly can keep it down forever. The breaker prevents
-/// that if it lets a single trial call through at a time.
+/// A freshly restarted service is fragile because its caches are cold. In this model, it crashes again if a second call
+/// arrives before it has answered the first, so retrying callers can keep it down forever. The breaker prevents this by
+/// allowing only one trial call at a time.
 ///
 /// A slow reply can arrive after the breaker has opened. It says nothing about the service's current health, so the
 /// breaker must ignore it. To recognise such replies, gobreaker increments a generation number at each change of state.
 ///
-/// Assumptions: the service restarts whenever it is down. A call can hang forever; any other trial ends before its
-/// deadline. Callers call repeatedly. A call that an open breaker refuses is not modelled as a step. Only faults have
-/// to be bounded.
+/// Assumptions: the service always restarts after a crash, and callers keep making calls. Any call can hang forever,
+/// but a trial call that does not hang completes before its deadline. Calls rejected by an open breaker are not
+/// modelled as steps. Only the number of faults needs a bound.
 ///
-/// ``CascadingFailure`` shows what breakers do for a chain of services.
+/// ``CascadingFailure`` shows how breakers protect a chain of services.
 struct CircuitBreaker<let callers: Int>: Specification {
   /// The number of consecutive failures after which the breaker opens, or nil if it never opens.
   var threshold: Int? = 2

@@ -1,11 +1,11 @@
 import DistCheck
 
-/// How wrong a clock can be between two synchronizations, if it drifts.
+/// The maximum error of a drifting clock between two synchronizations.
 ///
-/// The exchanges are those of ``CristianClock``, ``NetworkTimeProtocol`` (RFC 5905) and ``PrecisionTimeProtocol``
-/// (IEEE 1588). Here a clock gains or loses up to ρ of the time that passes, also during an exchange. A message takes
-/// from m to M. In NTP and PTP, the receiver of the first message answers after h. At the time t after a
-/// synchronization, the error is at most:
+/// We model the message exchanges of ``CristianClock``, ``NetworkTimeProtocol`` (RFC 5905) and
+/// ``PrecisionTimeProtocol`` (IEEE 1588). A clock drifts at a rate of up to ρ in either direction, even during an
+/// exchange. Message delays range from m to M. In NTP and PTP, the receiver of the first message replies after a hold
+/// time h. At time t after a synchronization, the error is at most:
 ///
 /// | method   | from the delays | from drift during the exchange | from drift since |
 /// |----------|-----------------|--------------------------------|------------------|
@@ -14,15 +14,15 @@ import DistCheck
 /// | PTP      | (M − m) / 2     | + ρ (2 M + h / 2)              | + ρ t            |
 /// | Berkeley | M − m           | + ρ (5 M + 3 m)                | + 2 ρ t          |
 ///
-/// The first three measure the mean of the clock's errors at its two timestamps. The middle column is how far the clock
-/// drifts from that mean until it is set. PTP is the most precise in practice, because its hardware makes M − m small.
-/// The last row is the distance between any two of three machines; see ``BerkeleyDrift`` below.
+/// The first three methods measure the mean of the clock's errors at its two timestamps. The middle column is how far
+/// the clock drifts from that mean before it is set. PTP is the most precise in practice, because its hardware makes
+/// M − m small. The last row bounds the skew between any two of three machines; see ``BerkeleyDrift`` below.
 ///
 /// Each bound is tight: some behaviour reaches it just before the next synchronization.
 ///
-/// Assumptions: the server has the true time, and no message is lost. The client steps its clock, and does not adjust
-/// its frequency. The error is linear in each delay and each rate, so the model tries only their extremes. It runs
-/// forever.
+/// Assumptions: the server has the true time, and no message is lost. The client steps its clock rather than adjusting
+/// its frequency. The error is linear in each delay and each rate, so the model tries only their extremes. The number
+/// of synchronizations is unbounded.
 struct ClockDrift: Specification {
   enum Exchange: Enumeration { case cristian, ntp, ptp }
 
@@ -38,7 +38,7 @@ struct ClockDrift: Specification {
   var assumesEqualRates = false
 
   enum Rate: Enumeration { case slow, fast }
-  /// The delay of a message, and the rate of the client's clock meanwhile.
+  /// The delay of a message, and the rate of the client's clock while the message is in flight.
   enum Trip: Enumeration { case shortSlow, shortFast, longSlow, longFast }
 
   struct Timestamps: Variables { var t1 = 0, t2 = 0, t3 = 0, t4 = 0 }
@@ -156,12 +156,14 @@ struct ClockDrift: Specification {
 /// 1989).
 ///
 /// The master reads the other two clocks in turn, by Cristian's method. Its two readings can be wrong in opposite
-/// directions, and two clocks can drift in opposite directions. So the first and the last term are twice those of ``ClockDrift``.
+/// directions, and two clocks can drift in opposite directions. The first and last terms of the bound are therefore
+/// twice those of ``ClockDrift``.
 ///
-/// In the worst round, the first clock drifts for 3 M + m between its reading and its correction, and the second for
-/// M + m. The master's clock drifts for M + m between the two readings. That makes ρ (5 M + 3 m).
+/// In the worst case, the first clock drifts for 3 M + m between its reading and its correction, and the second for
+/// M + m. The master's clock drifts for M + m between the two readings. The total drift is ρ (5 M + 3 m).
 ///
-/// Assumptions: each clock keeps its rate, none is left out of the average, and all corrections take effect together.
+/// Assumptions: each clock runs at a constant rate, all clocks are included in the average, and all corrections take
+/// effect simultaneously.
 struct BerkeleyDrift: Specification {
   /// The constants are those of ``ClockDrift``.
   var drift = 2
@@ -176,7 +178,7 @@ struct BerkeleyDrift: Specification {
 
   struct Master: Variables {
     var asked = 0, answer = 0
-    /// By how much each clock seems to be ahead of the master's.
+    /// The measured offset of each clock from the master's clock.
     var ahead = Machine.Map<Int>(0)
   }
 

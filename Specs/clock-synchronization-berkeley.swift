@@ -4,16 +4,16 @@ import DistCheck
 ///
 /// The algorithm of Gusella and Zatti (1989), as described in Wikipedia's article "Berkeley algorithm".
 ///
-/// A master compares all clocks with its own and takes the average. A clock that is far from the others would spoil it.
-/// So only the largest group of clocks that are close to each other counts. Then the master tells each machine by how
-/// much to correct its clock. It does not send the time itself, which would be out of date on arrival.
+/// A master compares every clock with its own and computes the average. Since an outlier would distort the result, it
+/// uses only the largest group of clocks that roughly agree. The master then sends each machine a correction. It does
+/// not send the time itself, which would be out of date on arrival.
 ///
-/// Assumptions: the master knows how far the clocks are apart. It measures that as in ``CristianClock``. All clocks run
-/// at the same rate. One clock is far off, and the others are close together. There is one round, and messages take up
-/// to two ticks.
+/// Assumptions: the master knows the offset of each clock, which it measures as in ``CristianClock``. All clocks run at
+/// the same rate. One clock is an outlier, and the rest are close together. We model a single round, with message
+/// delays of up to two ticks.
 ///
-/// The correct clocks have to outnumber the wrong ones, which may agree with each other. ``BerkeleyDrift``, in
-/// `clock-drift.swift`, bounds the distance between the clocks from one round to the next if the rates differ.
+/// The correct clocks have to outnumber the faulty ones, which may agree with each other. ``BerkeleyDrift``, in
+/// `clock-drift.swift`, bounds the skew between rounds when the clocks run at different rates.
 struct BerkeleyClocks<let machines: Int>: Specification {
   var leavesOutFar = true
   /// Whether the master tells each machine the time, instead of a correction.
@@ -36,7 +36,7 @@ struct BerkeleyClocks<let machines: Int>: Specification {
     /// The sum of the correct clocks before the round. Only the properties read it.
     var rightSum: Int
 
-    /// Whether no two clocks of a group are further apart than 2.
+    /// Whether all clocks in a group are within 2 ticks of each other.
     func areClose(_ group: Machine.Set) -> Bool {
       group.allSatisfy { m in group.allSatisfy { n in clock[m] - clock[n] <= 2 } }
     }

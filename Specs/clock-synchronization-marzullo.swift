@@ -2,17 +2,17 @@ import DistCheck
 
 /// A client asks several clocks for the time. Each answers with an interval, and some of them are wrong.
 ///
-/// Marzullo's algorithm (1984), in the variant for a known number of wrong clocks that Wikipedia's article "Marzullo's
-/// algorithm" describes. The Network Time Protocol finds its falsetickers in a similar way.
+/// This is Marzullo's algorithm (1984), in the variant for a known number of faulty clocks described in Wikipedia's
+/// article "Marzullo's algorithm". The Network Time Protocol identifies faulty clocks (falsetickers) in a similar way.
 ///
-/// A correct clock gives an interval that contains the true time. If at most f of n clocks are wrong, at least n - f
-/// intervals contain the true time. So the client finds the times that are in that many intervals, and returns the
-/// interval from the earliest to the latest. The result contains the true time, whatever the wrong clocks say. If fewer
-/// than a third of the clocks are wrong, it is also no wider than some correct clock's interval.
+/// A correct clock reports an interval that contains the true time. If at most f of the n clocks are faulty, the true
+/// time lies in at least n - f intervals. The client therefore returns the smallest interval that covers all such
+/// points. This result contains the true time regardless of what the faulty clocks report. If fewer than a third of the
+/// clocks are faulty, it is also no wider than the widest correct interval.
 ///
 /// The model tries all intervals on a scale of five ticks. The true time is the third tick.
 struct MarzulloIntersection<let clocks: Int>: Specification {
-  /// How many wrong clocks the client allows for.
+  /// The number of faulty clocks that the client tolerates.
   var f = 1
   /// The number of clocks that can actually be wrong. They are the lowest-numbered ones.
   var wrong = 1
@@ -90,7 +90,7 @@ struct MarzulloIntersection<let clocks: Int>: Specification {
     // The true time is still in the result, but the wrong clock can stretch it.
     Model("one of three is wrong", MarzulloIntersection<3>())
       .expects(.violates("the result is no wider than the interval of a right clock"))
-    // One wrong clock agrees with all others on a time that is not the true one.
+    // A faulty clock's interval overlaps all the others, but not at the true time.
     Model("the most agreed time", MarzulloIntersection<4>(takesMostAgreed: true))
       .expects(.violates("the true time is in the result"))
     Model("progress, one of three is wrong", MarzulloIntersection<3>(isFair: true))

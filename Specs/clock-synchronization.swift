@@ -4,16 +4,17 @@ import DistCheck
 ///
 /// Cristian's method (1989), as described in Wikipedia's article "Cristian's algorithm".
 ///
-/// The server answers with its time. The client measures the round trip, and guesses that the answer took half of it.
-/// This is exact if both directions are equally slow. If not, the guess is wrong by up to half the round trip, minus
-/// the minimum message delay. So a client that needs a smaller error asks again until a round trip is short.
+/// The server replies with its current time. The client measures the round-trip time and assumes that the reply took
+/// half of it. This estimate is exact if the delays are symmetric. Otherwise the error is at most half the round-trip
+/// time minus the minimum message delay. A client that needs better accuracy can retry until it gets a short round
+/// trip.
 ///
-/// Assumptions: the server answers at once, and the two clocks run at the same rate during a round trip. There is one
-/// round trip, and a message takes 1 to 4 ticks.
+/// Assumptions: the server replies immediately, and the two clocks run at the same rate during a round trip. There is
+/// one round trip, and a message takes 1 to 4 ticks.
 ///
 /// ``ClockDrift`` bounds the error between two synchronizations if the rates differ.
 struct CristianClock: Specification {
-  /// Whether both directions are equally slow.
+  /// Whether the delay is the same in both directions.
   var isSymmetric = false
   var assumesSymmetry = false
   /// The minimum message delay that the client assumes.
@@ -25,7 +26,7 @@ struct CristianClock: Specification {
   struct State: BitwiseCopyable {
     var server: Time = 2
     var client: Time
-    /// What the client's clock showed when it asked.
+    /// The client's clock reading when it sent the request.
     var asked: Time?
     /// The server's time in the answer.
     var answer: Time?

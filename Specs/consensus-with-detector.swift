@@ -1,26 +1,26 @@
 import DistCheck
 
-/// Consensus with a failure detector that makes mistakes. However wrong the detector is, no two processes decide
-/// differently. Once it is right about a single correct process, all decide.
+/// Consensus with an unreliable failure detector. No two processes decide differently, however many mistakes the
+/// detector makes. All correct processes decide once the detector stops suspecting some correct process.
 ///
-/// Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996. The detector is
-/// of class ◇S, which ``FailureDetector`` explains. Without one, consensus is impossible if a process may crash: see
-/// ``FLP``.
+/// Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996. The detector is of class
+/// ◇S, as explained in ``FailureDetector``. Without a failure detector, consensus is impossible if a process may crash:
+/// see ``FLP``.
 ///
 /// Processes take turns as coordinator. Each round has four phases:
-/// 1. All send their estimates to the coordinator, with the round in which they adopted them.
-/// 2. The coordinator waits for a majority, and proposes the estimate that was adopted last.
-/// 3. Everybody else adopts the proposal and answers with an ack, or suspects the coordinator and answers with a nack.
-/// 4. The coordinator waits for a majority of answers. If all of these are acks, it broadcasts the decision.
+/// 1. Every process sends the coordinator its estimate, along with the round in which it adopted that estimate.
+/// 2. The coordinator waits for a majority of estimates and proposes the most recently adopted one.
+/// 3. Every other process either adopts the proposal and sends an ack, or suspects the coordinator and sends a nack.
+/// 4. The coordinator waits for a majority of replies. If they are all acks, it broadcasts the decision.
 ///
-/// A decision has been adopted by a majority, so every later coordinator hears of it, and proposes the same value.
+/// A value is decided only after a majority has adopted it, so every later coordinator sees and proposes that value.
 ///
-/// Assumptions: no message is lost, but a message can take any time. All correct processes receive a decision that has
-/// been broadcast. Phase 1 is not a separate step.
+/// Assumptions: messages are never lost, but can be delayed arbitrarily. All correct processes receive a decision that
+/// has been broadcast. Phase 1 is not a separate step.
 ///
-/// Nothing is bounded. Each round ends before the next begins. This loses no outcomes, because a message only matters
-/// in its own round, so steps of different rounds commute. Only the order of timestamps matters, so they are renumbered
-/// after each round.
+/// The model needs no bounds. Each round ends before the next begins. This restriction does not rule out any outcome,
+/// because a message only matters in its own round, so steps of different rounds commute. Only the order of timestamps
+/// matters, so they are renumbered after each round.
 struct ChandraTouegConsensus<let n: Int>: Specification {
   /// How many processes a coordinator waits for, itself included.
   var quorumSize = n / 2 + 1
@@ -178,7 +178,7 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
     Model("detector without completeness", ChandraTouegConsensus<3>()).faults([.crash: 1])
       .fairness(.none, of: "Suspect").expects(.violates("termination"))
 
-    // A coordinator that waits for nobody else decides alone. One that ignores timestamps misses an earlier decision.
+    // Without a majority, a coordinator can decide on its own. Without timestamps, it can miss an earlier decision.
     Model("no majority", ChandraTouegConsensus<3>(quorumSize: 1)).faults([.delay: .max])
       .expects(.violates("agreement"))
     Model("no timestamps", ChandraTouegConsensus<3>(heedsTimestamps: false)).faults([.delay: .max])

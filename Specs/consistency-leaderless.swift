@@ -2,9 +2,9 @@ import DistCheck
 
 /// The consistency guarantees of a leaderless store, in which writes wait for W nodes, and reads ask R nodes.
 ///
-/// DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007. N nodes keep copies, and the newest copy
-/// wins. If R + W > N, a read asks a node that has the latest acknowledged write. (Gifford, "Weighted Voting for
-/// Replicated Data", 1979.)
+/// DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007. The data is replicated on N nodes, and
+/// the newest copy wins. If R + W > N, every read reaches at least one node that has the latest acknowledged write.
+/// (Gifford, "Weighted Voting for Replicated Data", 1979.)
 ///
 /// | R + W          | copies are repaired     | clients see          | but not          |
 /// |----------------|-------------------------|----------------------|------------------|
@@ -13,10 +13,10 @@ import DistCheck
 /// | at most N      | later                   | eventual consistency | their own writes |
 /// | sloppy quorums | by hinted handoff       | eventual consistency | their own writes |
 ///
-/// ``QuorumReplication`` has the same store with fewer clients, and checks what happens to its copies.
+/// ``QuorumReplication`` models the same store with fewer clients, and checks the state of its replicas.
 ///
-/// Assumptions: a node that crashes keeps its copy and comes back. A write never reaches the nodes that it has not
-/// reached when it is acknowledged. Writes are numbered by a perfect clock. A read is one step. The number of
+/// Assumptions: a crashed node recovers with its copy intact. Once a write has been acknowledged, its remaining
+/// messages are never delivered. Writes are timestamped by a perfect clock, and a read is a single step. The number of
 /// operations is bounded.
 struct LeaderlessConsistency<let nodes: Int>: Specification {
   /// The parameters N, R and W. The first N nodes hold the copies. Any further nodes stand in for those that are down,
@@ -32,7 +32,7 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
 
   enum Repair: Enumeration {
     case none
-    /// Nodes compare their copies now and then.
+    /// Nodes compare their copies periodically.
     case background
     /// Before it returns, a read writes the newest value back to every node that it asked.
     case blocking
@@ -47,7 +47,7 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
     var copy = Node.Map<Value>(0)
     var down = Node.Set()
     var written: Value = 0
-    /// The write that a client waits for, or 0.
+    /// Each client's pending write, or 0 if there is none.
     var pending = Client.Map<Value>(0)
     var operationsLeft: Bounded<0, 4> = 4
     var history: Client.Sessions<4, Key, Value>
@@ -164,7 +164,7 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
 
     Model("sloppy quorums", LeaderlessConsistency<4>()).faults([.crash: 1])
       .checking("eventually consistent", "writes and repairs end", "a node that is down stores nothing")
-    // A node comes back, and a read asks it in place of the one that took the write.
+    // A node recovers, and a read queries it instead of the stand-in that accepted the write.
     Model("sloppy quorums: not read your writes", LeaderlessConsistency<4>()).faults([.crash: 1])
       .refutes("read your writes")
     Model("sloppy quorums without hinted handoff", LeaderlessConsistency<4>(hasHintedHandoff: false))

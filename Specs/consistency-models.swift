@@ -1,13 +1,13 @@
 import DistCheck
 
-/// Which consistency models imply which, and the smallest histories that tell them apart.
+/// The hierarchy of consistency models, and the smallest histories that distinguish them.
 ///
-/// Viotti and Vukolić, "Consistency in Non-Transactional Distributed Storage Systems", 2016, order the models of single
-/// objects. Documentation/Consistency.md defines each model.
+/// The hierarchy of single-object models comes from Viotti and Vukolić, "Consistency in Non-Transactional Distributed
+/// Storage Systems", 2016. Documentation/Consistency.md defines each model.
 ///
-/// Here there is no store: clients write two registers, and their reads return whatever they like. So every small
-/// history is a state. One model implies another if the other allows every history that it allows. Where that is not
-/// so, the search ends with a smallest history that shows it.
+/// This specification does not model a store. Clients write to two registers and their reads return arbitrary values,
+/// so every small history is a reachable state. Model A implies model B if every history allowed by A is also allowed
+/// by B. When an implication does not hold, the search finds a minimal counterexample.
 ///
 /// Some of these histories follow. `w(x1)` writes 1 to x, `r(x1)` reads it, 0 is the initial value, and `|` separates
 /// clients.
@@ -21,8 +21,9 @@ import DistCheck
 ///     PRAM, but not processor consistent     w(x1) r(x2) | w(x2) r(x1)
 ///     cache, but not processor consistent    w(x1) w(y2) | r(y2) r(x0)
 ///
-/// Assumptions: clients have one operation at a time, and each write has its own value. A read takes no time; it is
-/// enough that writes take some. The number of operations is bounded.
+/// Assumptions: each client performs one operation at a time, and every write has a unique value. Reads are
+/// instantaneous, since giving writes a duration is enough to make operations overlap. The number of operations is
+/// bounded.
 struct ConsistencyModels<let clients: Int, let operations: Int>: Specification {
   /// Whether writes take time. This matters only for linearizable, regular and safe registers.
   var writesTakeTime = false
@@ -33,7 +34,7 @@ struct ConsistencyModels<let clients: Int, let operations: Int>: Specification {
 
   typealias Client = ID<Clients, clients>
   enum Register: Enumeration { case x, y }
-  /// Writes are numbered; 0 is what the registers hold in the beginning.
+  /// Writes are numbered from 1, and the registers initially hold 0.
   typealias Value = Bounded<0, 3>
 
   struct State: BitwiseCopyable {

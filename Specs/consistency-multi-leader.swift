@@ -2,9 +2,9 @@ import DistCheck
 
 /// The consistency guarantees of a multi-leader store, in which each leader serves its local client.
 ///
-/// A leader accepts writes at once, and the others receive them later. When several writes to one key have arrived, the
-/// one with the highest timestamp counts: the last writer wins. Version vectors record which writes a client had seen
-/// when it wrote. The new write replaces those, whatever their timestamps say.
+/// A leader accepts writes immediately and replicates them asynchronously. When several writes to a key conflict, the
+/// one with the highest timestamp takes effect (last writer wins). Version vectors record which writes a client had
+/// seen when it wrote. The new write supersedes those writes regardless of their timestamps.
 ///
 /// | writes are received  | clocks      | version vectors | clients see          | but not                |
 /// |----------------------|-------------|-----------------|----------------------|------------------------|
@@ -14,11 +14,11 @@ import DistCheck
 /// | after their causes   | one ahead   | yes             | causal convergence   | sequential consistency |
 ///
 /// The timestamps are those of Johnson and Thomas (1975), and the version vectors those of Parker et al. (1983).
-/// ``MultiLeaderReplication`` names the descriptions that both files follow, and says which writes are lost.
-/// Lloyd et al., "Don't Settle for Eventual", 2011, have a store that receives writes after their causes.
+/// ``MultiLeaderReplication`` lists the sources for both files, and shows which writes are lost. Lloyd et al., "Don't
+/// Settle for Eventual", 2011, describe a store that delivers writes in causal order.
 ///
-/// Assumptions: an operation is one step, as no leader waits for another one. No write is lost in flight. The number of
-/// operations is bounded.
+/// Assumptions: an operation is a single step, since leaders never wait for each other. No write is lost in flight. The
+/// number of operations is bounded.
 struct MultiLeaderConsistency<let leaders: Int>: Specification {
   var hasVersionVectors = false
   /// Whether a leader receives a write only after all the writes that its originating leader had seen.
@@ -30,7 +30,7 @@ struct MultiLeaderConsistency<let leaders: Int>: Specification {
   /// Each leader has one local client, which shares its identity.
   typealias Leader = ID<Leaders, leaders>
   enum Key: Enumeration { case x, y }
-  /// Writes are numbered from 1, and so are their values. In the beginning each key is 0.
+  /// Writes are numbered from 1, and so are their values. Every key initially holds 0.
   typealias Write = Bounded<0, 3>
 
   struct State: Variables {
@@ -114,7 +114,7 @@ struct MultiLeaderConsistency<let leaders: Int>: Specification {
     Model("a clock is ahead, with version vectors", MultiLeaderConsistency<2>(hasVersionVectors: true, clockAhead: 3))
       .checking("causal convergence", "eventually consistent")
     Model("equal timestamps", MultiLeaderConsistency<2>(clockAhead: 1, writes: 2)).checking("eventually consistent")
-    // With two leaders it is enough to receive the writes of each in order. A third can get an effect before its cause.
+    // FIFO delivery is enough for two leaders, but a third leader can receive an effect before its cause.
     Model("three leaders", MultiLeaderConsistency<3>(writes: 2)).symmetric().checking("causal convergence")
     Model("received in any order: not causal", MultiLeaderConsistency<2>(deliversCausally: false)).refutes("causal")
 

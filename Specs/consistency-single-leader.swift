@@ -2,10 +2,11 @@ import DistCheck
 
 /// The consistency guarantees of a single-leader store, depending on which nodes answer reads.
 ///
-/// The leader gives all writes one order, its log, and followers copy the log. So a follower's state is an earlier
-/// state of the leader. Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6, describes what
-/// goes wrong when clients notice that. Versions are those of Terry et al., "Session Guarantees for Weakly Consistent
-/// Replicated Data", 1994, and they give the consistency of ZooKeeper (Hunt et al., 2010).
+/// The leader orders all writes in a log, which the followers replicate. A follower's state is therefore always an
+/// earlier state of the leader. Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6,
+/// describes the anomalies that this replication lag causes. Clients can track versions as in Terry et al., "Session
+/// Guarantees for Weakly Consistent Replicated Data", 1994, which provides the same consistency as ZooKeeper (Hunt et
+/// al., 2010).
 ///
 /// | who answers reads              | followers confirm writes | clients see                 | but not          |
 /// |--------------------------------|--------------------------|-----------------------------|------------------|
@@ -15,16 +16,16 @@ import DistCheck
 /// | any that has what a client saw | none                     | sequential consistency      | the latest write |
 /// | any follower                   | all                      | a regular register          | monotonic reads  |
 ///
-/// ``SingleLeaderReplication`` has the same store, and checks what happens to its writes. In ``ChainReplication`` the
-/// followers form a chain.
+/// ``SingleLeaderReplication`` models the same store, and checks what happens to its writes. In ``ChainReplication``
+/// the followers form a chain.
 ///
-/// Assumptions: a crash is noticed, and the follower with the longest log takes over. Clients wait for an answer before
-/// they ask again. The number of operations is bounded.
+/// Assumptions: crashes are always detected, and the follower with the longest log takes over. A client waits for each
+/// response before sending its next request. The number of operations is bounded.
 struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification {
   /// How many followers must confirm a write before it is acknowledged. If there are fewer, all of them must.
   var confirmations = 0
   var readers = Readers.leader
-  /// Whether the leader shows writes before they are confirmed.
+  /// Whether the leader exposes writes before they are confirmed.
   var showsUnconfirmed = false
   /// How many writes a follower can lag behind. The leader waits for those that are slower.
   var maxLag = 2
@@ -34,7 +35,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
 
   enum Readers: Enumeration {
     case leader, anyFollower
-    /// A client always asks the same follower: it is sticky.
+    /// Sticky sessions: a client always reads from the same follower.
     case ownFollower
     /// A client remembers how much of the log it has seen. It asks only followers that have at least as much.
     case followersWithVersion
@@ -45,7 +46,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
   enum Key: Enumeration { case x, y }
   typealias Index = Bounded<0, 2>
 
-  /// Values are numbered in the order of their writes. In the beginning all are 0.
+  /// Values are numbered in the order in which they are written. Every key initially holds 0.
   struct Write {
     var key: Key
     var value: Index
@@ -59,7 +60,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
     var copied = Node.Map<Index>(0)
     var written: Index = 0
 
-    /// The write that a client waits for, or 0.
+    /// Each client's pending write, or 0 if there is none.
     var pending = Client.Map<Index>(0)
     /// How much of the log a client has seen.
     var seen = Client.Map<Index>(0)

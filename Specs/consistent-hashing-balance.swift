@@ -1,14 +1,14 @@
 import DistCheck
 
-/// How evenly a ring spreads its keys, and how many move when a node leaves. Each node has some tokens on random slots. A
-/// slot belongs to the node with the next token.
+/// How evenly a hash ring distributes its keys, and how many keys move when a node leaves. Each node places its tokens
+/// in random slots, and a slot belongs to the owner of the next token on the ring.
 ///
-/// With one token per node, the fullest node owns far more than its share. More tokens narrow that gap; they are the
-/// virtual nodes of DeCandia et al., "Dynamo", 2007. Only the keys of a node that leaves have to move, which is 1/n of
-/// all keys on average.
+/// With one token per node, the most heavily loaded node owns far more than its fair share. Additional tokens, called
+/// virtual nodes in DeCandia et al., "Dynamo", 2007, reduce the imbalance. When a node leaves, only its own keys have
+/// to move, which on average is 1/n of all keys.
 ///
-/// Assumptions: tokens are in different slots, and all placements are equally likely. The model walks backwards round
-/// the ring from a token of node 0, and draws for each slot which token is there, if any.
+/// Assumptions: no two tokens share a slot, and all placements are equally likely. The model walks backwards round the
+/// ring from one of node 0's tokens, choosing at random which token, if any, occupies each slot.
 struct RingBalance<let nodes: Int>: Specification {
   var slots = 12
   var tokens = 2
@@ -76,7 +76,8 @@ struct RingBalance<let nodes: Int>: Specification {
   }
 }
 
-/// Hashing modulo the number of nodes spreads keys evenly. But when one of n nodes leaves, all but 1/n of the keys move.
+/// Hashing modulo the number of nodes spreads keys evenly, but when one of n nodes leaves, all but 1/n of the keys
+/// move.
 struct ModuloHashing: Specification {
   var nodes = 3
 

@@ -3,16 +3,16 @@ import DistCheck
 /// A replicated counter that can only grow: each node counts its own increments, and gossips the counts that it knows.
 ///
 /// Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Convergent and Commutative Replicated Data
-/// Types", 2011; actions and names as in the modules `CRDT` and `MCCRDT` by Helwer, Merz and Kuppe.
+/// Types", 2011. Actions and names follow the modules `CRDT` and `MCCRDT` by Helwer, Merz and Kuppe.
 ///
-/// Assumptions: gossip reaches the other node at once. Convergence is checked only for behaviours in which increments
+/// Assumptions: gossip is delivered instantaneously. Convergence is checked only for behaviours in which increments
 /// eventually stop.
 ///
 /// The state constraint bounds each count. To allow unlimited increments, the lowest count can be subtracted from all
 /// counters, in the same step as an increment or gossip.
 ///
 /// The value of a node is the sum of its counts, plus the subtracted amounts. The specification, in the sense of
-/// `crdt.swift`, says that this is the number of increments that the node has seen.
+/// `crdt.swift`, requires this value to equal the number of increments that the node has seen.
 struct CRDTCounter<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   typealias Count = Bounded<0, 4>

@@ -1,16 +1,16 @@
 // distcheck: with crdt.swift
 import DistCheck
 
-/// Conflict-free replicated data types, operation-based. An update is an operation that its source applies at once,
-/// and sends to all other replicas. They apply it when it arrives.
+/// Operation-based conflict-free replicated data types. The source replica applies an operation immediately and
+/// broadcasts it, and the other replicas apply it on delivery.
 ///
-/// The specifications are those of Shapiro et al., 2011. `crdt.swift` has the reference, and the shared properties.
+/// The specifications come from Shapiro et al., 2011. See `crdt.swift` for the full reference and shared properties.
 ///
-/// The idea: concurrent operations commute, so replicas can apply them in different orders. The network keeps all other
-/// operations in order.
+/// Concurrent operations commute, so replicas can apply them in different orders. The network preserves the order of
+/// operations that are not concurrent.
 ///
-/// Assumptions: every operation arrives, and arrives only once. It does so in causal order, which is after all
-/// operations that its source had applied before. Not every type needs all of that, as the models show:
+/// Assumptions: every operation is delivered exactly once and in causal order, that is, after all operations that its
+/// source had already applied. The models show that some types need only part of this guarantee:
 ///
 /// | needs    | causal order | only once |
 /// |----------|--------------|-----------|
@@ -18,8 +18,8 @@ import DistCheck
 /// | register | no           | no        |
 /// | set      | yes          | yes       |
 ///
-/// No replica crashes, and updates are bounded. The number of an update serves as its timestamp and as its tag. That is
-/// no restriction, because updates happen in every order that agrees with causality.
+/// Replicas do not crash, and the number of updates is bounded. An update's number serves as both its timestamp and its
+/// tag. There is no loss of generality, because the search tries every order of updates that respects causality.
 protocol OperationBased: ReplicatedType where State.Payload == Payload {
   associatedtype Payload: Variables, Equatable
   /// The operation that a user requests.
@@ -29,7 +29,7 @@ protocol OperationBased: ReplicatedType where State.Payload == Payload {
 
   /// Whether operations can arrive before others that their source had applied.
   var deliversTooEarly: Bool { get }
-  /// Whether operations can arrive again.
+  /// Whether operations can be delivered more than once.
   var deliversAgain: Bool { get }
 
   /// Applies an operation, at its source and everywhere else.
@@ -187,8 +187,8 @@ struct OpBasedCounter<let replicas: Int, let updates: Int>: OperationBased, Spec
   }
 }
 
-/// Specification 9: a register in which the last writer wins. A write that is older than the value has no effect,
-/// whenever and however often it arrives.
+/// Specification 9: a last-writer-wins register. A write that is older than the current value has no effect, no matter
+/// when or how often it is delivered.
 struct OpBasedRegister<let replicas: Int, let updates: Int>: OperationBased, Specification {
   var deliversTooEarly = false
   var deliversAgain = false
@@ -230,9 +230,9 @@ struct OpBasedRegister<let replicas: Int, let updates: Int>: OperationBased, Spe
   }
 }
 
-/// Specification 15: an observed-remove set. A remove takes away the adds that its source has observed, by their tags.
-/// So an add wins over a concurrent remove. The set in `crdt-set.swift` needs tombstones. Here causal order makes them
-/// unnecessary: no add arrives after its remove.
+/// Specification 15: an observed-remove set. A remove deletes only the add tags that its source has observed, so an add
+/// wins over a concurrent remove. Unlike the set in `crdt-set.swift`, this set needs no tombstones, because causal
+/// delivery ensures that an add never arrives after its remove.
 struct OpBasedSet<let replicas: Int, let updates: Int>: OperationBased, Specification {
   var deliversTooEarly = false
   var deliversAgain = false
@@ -290,7 +290,7 @@ struct OpBasedSet<let replicas: Int, let updates: Int>: OperationBased, Specific
     // The remove arrives first, and has no effect. Then the add arrives.
     Model("set without causal delivery", OpBasedSet<3, 4>(deliversTooEarly: true))
       .expects(.violates("a remove takes away what it had observed, and nothing else"))
-    // The add arrives once more, after the remove.
+    // A duplicate of the add arrives after the remove.
     Model("set with repeated delivery", OpBasedSet<3, 4>(deliversAgain: true))
       .expects(.violates("a remove takes away what it had observed, and nothing else"))
     Scenario("an add wins over a concurrent remove", OpBasedSet<3, 4>()) {

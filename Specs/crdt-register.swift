@@ -3,14 +3,14 @@ import DistCheck
 
 /// A replicated register in which the last writer wins (LWW-Register). Timestamps decide which write is last.
 ///
-/// Specification 8 of Shapiro et al., 2011. `crdt.swift` has the reference, and the assumptions of all state-based
-/// types.
+/// This is specification 8 of Shapiro et al., 2011. See `crdt.swift` for the full reference and for the assumptions
+/// common to all state-based types.
 ///
-/// Assumptions: no two writes have the same timestamp, and a write has a later one than all writes that its replica
-/// knew of. Lamport's logical clocks guarantee this, together with the identity of the replica. Physical clocks
-/// guarantee it while they are synchronised. One of two concurrent writes is always lost.
+/// Assumptions: timestamps are unique, and each write has a later timestamp than every write that its replica has seen.
+/// Lamport clocks guarantee this if ties are broken by replica ID. Physical clocks guarantee it only while they stay
+/// synchronised. When two writes are concurrent, one of them is always lost.
 ///
-/// `maxTime` is the highest value of a clock. Models write `LWWRegister<3, 4>`, which fixes it.
+/// `maxTime` is the maximum clock value. The models use the alias `LWWRegister<3, 4>`, which sets it to a constant.
 struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: StateBased, Specification {
   enum Clock: Enumeration {
     /// A clock that reads one more than the latest timestamp that the replica knows of.
@@ -40,9 +40,9 @@ struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: St
   enum Operation: Enumeration { case assign }
   typealias State = Replicas<replicas, updates, Payload, Operation>
 
-  /// The value is that of the last write in one order of all writes, the arbitration order. With logical clocks a write
-  /// is later if a longer chain of writes led to it, or else if its replica has the greater number. With other clocks
-  /// it is later if it happened later.
+  /// The register holds the last write in a total order of all writes, called the arbitration order. With logical
+  /// clocks, writes are ordered by the length of their causal chains, and ties are broken by replica number. With other
+  /// clocks, they are ordered by real time.
   func specification(_ seen: Updates, _ history: State.History) -> Update? {
     if clock != .logical { return seen.max() }
     var chain = Update.Map<Int>(0)
@@ -77,7 +77,7 @@ struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: St
   func merge(_ r: Payload, _ o: Payload) -> Payload { compare(r, o) ? o : r }
 
   var properties: Properties<State> {
-    // Without a tie-break merge is not commutative. A write with a clock that is behind makes the state smaller.
+    // Without a tie-break, merge is not commutative. With a slow clock, a write can make the state smaller.
     if breaksTies && clock != .skewed { Lemmas { semilattice } }
     eventualConsistency
     // This ensures that a write never loses to an older write that its replica had already seen.

@@ -4,26 +4,26 @@ import DistCheck
 
 /// A replicated sequence, such as a text that several people edit at the same time: a replicated growable array (RGA).
 ///
-/// The data type of Roh et al. (2011); names and algorithm as in specification 19 of Shapiro et al., 2011. The code
-/// that it shares with other operation-based types, and the assumptions, are in `crdt-operations.swift`.
+/// The data type is due to Roh et al. (2011). Our names and algorithm follow specification 19 of Shapiro et al., 2011.
+/// See `crdt-operations.swift` for the assumptions and the code common to all operation-based types.
 ///
-/// The idea: an operation does not name an index, which would change with every edit. It names the element to the right
-/// of which another one is added. If two replicas do so in the same place, the element with the later timestamp
-/// comes first. A removed element stays as a tombstone, since others may still be added to its right.
+/// Because indices shift with every edit, an insertion identifies its position by its left neighbour instead. If two
+/// replicas insert at the same position, the element with the later timestamp comes first. A removed element remains as
+/// a tombstone, since other insertions may still refer to it.
 ///
-/// Users can rely on the strong list specification of Attiya, Burckhardt, Gotsman, Morrison, Yang and Zawirski,
-/// "Specification and Complexity of Collaborative Text Editing", 2016, as Kleppmann, Gomes, Mulligan and Beresford
-/// quote it in `OpSets`, in Isabelle's Archive of Formal Proofs:
+/// RGA satisfies the strong list specification of Attiya, Burckhardt, Gotsman, Morrison, Yang and Zawirski,
+/// "Specification and Complexity of Collaborative Text Editing", 2016, as quoted by Kleppmann, Gomes, Mulligan and
+/// Beresford in `OpSets`, in Isabelle's Archive of Formal Proofs:
 ///
-/// 1. A list has exactly the elements that its replica has seen inserted, and not seen deleted.
-/// 2. An element is inserted at the index that the user gave.
-/// 3. One total order agrees with every list that was ever read. It includes the deleted elements.
+/// 1. A list contains exactly the elements whose insertion, but not deletion, its replica has seen.
+/// 2. An element is inserted at the index that the user specified.
+/// 3. A single total order of all elements, including deleted ones, is consistent with every list ever read.
 ///
-/// That leaves the order of concurrent insertions open. `specification` says which order RGA chooses.
+/// These rules leave the order of concurrent insertions open. `specification` defines the order that RGA chooses.
 struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
   var deliversTooEarly = false
   var deliversAgain = false
-  /// Whether timestamps decide between elements that are added in the same place.
+  /// Whether elements inserted at the same position are ordered by timestamp.
   var heedsTimestamps = true
   /// Whether removed elements stay as tombstones.
   var keepsTombstones = true
@@ -86,7 +86,7 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
 
   func query(_ x: Payload) -> Vertices { x.VA.only(x.VR.complement) }
 
-  /// The elements that some updates insert and do not delete.
+  /// The elements that the given updates insert and do not delete.
   func elements(_ seen: Updates, _ history: State.History) -> Updates {
     Updates { a in
       guard seen.contains(a), case .insert = history.operation[a] else { return false }
@@ -94,8 +94,8 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
     }
   }
 
-  /// The list that results if one person makes all insertions in the order of their timestamps, each directly after the
-  /// element that its user saw to the left, and makes the deletions last.
+  /// The list obtained by applying all insertions sequentially in timestamp order, each directly after its original
+  /// left neighbour, and then applying the deletions.
   func specification(_ seen: Updates, _ history: State.History) -> Vertices {
     var list = Vertices()
     for a in seen {

@@ -1,15 +1,16 @@
 // distcheck: with crdt.swift
 import DistCheck
 
-/// A replicated set (OR-Set, for observed-remove): a remove takes away the adds that its replica has observed, and no
-/// others. So an element can be added again, and an add wins over a concurrent remove.
+/// A replicated observed-remove set (OR-Set): a remove cancels only the adds that its replica has observed. A removed
+/// element can therefore be added again, and an add wins over a concurrent remove.
 ///
-/// Specification 15 of Shapiro et al., 2011, for two elements, and with states instead of operations. So this set keeps
-/// tombstones. `crdt.swift` has the reference, and the assumptions of all state-based types.
+/// This is a state-based version of specification 15 of Shapiro et al., 2011, with two elements. Because replicas
+/// exchange states rather than operations, the set needs tombstones. See `crdt.swift` for the full reference and for
+/// the assumptions common to all state-based types.
 ///
-/// A tombstone distinguishes a removed add from a new one. It can be forgotten once no replica has that add. Here a
-/// replica just knows when that is so. A real replica has to ask all the others, and must consider states in flight as
-/// well.
+/// A tombstone distinguishes a removed add from a new one, and can be garbage-collected once no replica holds that add.
+/// In this model, a replica can test that condition directly. A real replica would have to ask all the others, and also
+/// account for states in flight.
 struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
   /// Whether replicas forget tombstones.
   var collects = false
@@ -92,7 +93,7 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
     // Another replica still has the add, so the next merge brings the element back.
     Model("OR-Set that collects tombstones too early", ORSet<3, 4>(collects: true, waits: false))
       .refutes("what was removed does not come back")
-    // Replicas need not collect, so this includes the executions in which none does.
+    // Garbage collection is optional, so this model also covers executions without it.
     Model("OR-Set and its specification", ORSet<3, 4>(collects: true))
       .checking("a remove takes away what it had observed, and nothing else")
     // For `prove --any-size`: any number of replicas and updates.

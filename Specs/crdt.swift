@@ -2,23 +2,22 @@
 // distcheck: continued in Companions/crdt-lemmas.swift
 import DistCheck
 
-/// Conflict-free replicated data types, state-based. Each replica can be updated at any time, without asking the
-/// others. Now and then it merges the state of another replica into its own. Eventually all replicas have the same
-/// value.
+/// State-based conflict-free replicated data types. Each replica accepts updates at any time without coordination, and
+/// periodically merges another replica's state into its own. Eventually all replicas converge to the same value.
 ///
 /// Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Convergent and Commutative Replicated Data
-/// Types", 2011; the numbers of specifications below are theirs. The same authors define strong eventual consistency in
-/// "Conflict-free Replicated Data Types", 2011.
+/// Types", 2011. The specification numbers below refer to that paper. The same authors define strong eventual
+/// consistency in "Conflict-free Replicated Data Types", 2011.
 ///
-/// The idea: states are partially ordered. An update makes a state greater, and `merge` gives the least state above two
-/// others. So `merge` is associative, commutative and idempotent: it does not matter in which order states are merged,
-/// nor how often. These laws are checked for all states that the replicas can have at the same time.
+/// States are partially ordered. An update moves a state up in this order, and `merge` returns the least upper bound of
+/// two states. It follows that `merge` is associative, commutative and idempotent, so states can be merged in any order
+/// and any number of times. We check these laws for all states that the replicas can hold simultaneously.
 ///
-/// Two counters come first. The gossip, the laws and the assumptions of all such types follow, in ``StateBased``.
+/// The file starts with two counters. ``StateBased`` then defines the gossip, laws and assumptions common to all types.
 ///
 /// Specification 6: a counter that can only be incremented. Each replica counts its own increments.
 struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification {
-  /// Whether all replicas count in the same entry.
+  /// Whether all replicas increment the same entry.
   var sharesEntry = false
   /// Whether replica 0 may stop forever, at any moment.
   var oneMayStop = false
@@ -124,7 +123,7 @@ struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification
   static var models: Models {
     Model("PN-Counter", PNCounter<3, 4>(checksValue: false))
       .expects(.holds, distinctStates: 90_846, generatedStates: 588_979, depth: 10)
-    // Addition is not idempotent: an increment that comes back counts again.
+    // Addition is not idempotent: an increment that is gossiped back is counted again.
     Model("PN-Counter merged by addition", PNCounter<3, 4>(mergesByAddition: true))
       .refutes("strong eventual consistency")
     Model("PN-Counter and its specification", PNCounter<3, 4>()).checking("every increment and decrement counts")
@@ -138,15 +137,15 @@ struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification
 /// The protocol that the counters above share with the types of `crdt-register.swift` and `crdt-set.swift`. Types that
 /// send operations instead of states are in `crdt-operations.swift` and `crdt-sequence.swift`.
 ///
-/// Agreement alone says little: a counter that ignores its updates converges too. So each type also has a
-/// specification, which gives its value as a function of the operations that a replica has seen. That form is due to
-/// Burckhardt et al. (2014), as described in Attiya et al., "Specification and Complexity of Collaborative Text
-/// Editing", 2016.
+/// Agreement alone is a weak guarantee: a counter that ignores its updates converges too. Each type therefore also has
+/// a specification, which gives its value as a function of the operations that a replica has seen. This style of
+/// specification is due to Burckhardt et al. (2014), as described in Attiya et al., "Specification and Complexity of
+/// Collaborative Text Editing", 2016.
 ///
-/// Assumptions: a replica merges the state that another one has now, so no state is in flight or late. Every replica
-/// keeps hearing from every other replica, and none loses its state. Only the G-Counter has models in which one replica
-/// stops. Updates are bounded, so that replicas can converge after the last one. In `crdt-counter.swift` they need not
-/// end.
+/// Assumptions: a replica always merges another replica's current state, so states are never in flight or delayed.
+/// Every replica hears from every other replica infinitely often, and never loses its state. Only the G-Counter has
+/// models in which a replica stops. The number of updates is bounded, so that the replicas can converge after the last
+/// one. `crdt-counter.swift` removes this bound.
 protocol StateBased: ReplicatedType where State.Payload: Equatable {
   /// Whether x is less than or equal to y in the order of states.
   func compare(_ x: State.Payload, _ y: State.Payload) -> Bool
@@ -180,13 +179,13 @@ extension StateBased {
 }
 
 extension ReplicatedType {
-  /// The property that every replica has the value which the specification gives.
+  /// The property that every replica's value matches the specification.
   func meetsSpecification(_ name: String) -> Property<State> {
     Always(name) { s in Replica.all.allSatisfy { query(s[$0].payload) == specification(s[$0].delivered, s.history) } }
   }
 
   @PropertiesBuilder<State> var eventualConsistency: Properties<State> {
-    // Replicas that know of the same updates have the same value, however they heard of them.
+    // Replicas that have seen the same updates have the same value, regardless of how the updates reached them.
     Always("strong eventual consistency") { s in
       s.allPairs { i, j in s[i].delivered != s[j].delivered || query(s[i].payload) == query(s[j].payload) }
     }

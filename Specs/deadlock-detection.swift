@@ -6,15 +6,15 @@ import DistCheck
 /// The algorithm of Chandy, Misra and Haas (1983), as described in Wikipedia's article "Chandy–Misra–Haas algorithm
 /// resource model". In the resource model, a process that waits for several others needs a reply from all of them.
 ///
-/// A process that receives a probe forwards it if it is blocked too. But the edge along which the probe came may be
-/// gone: the process has replied, and the reply is still in flight. It then ignores the probe, or else it would chase a
-/// phantom.
+/// A process that receives a probe forwards it if it is itself blocked. However, the edge that the probe followed may
+/// no longer exist, because the process has already sent a reply that is still in flight. In that case it discards the
+/// probe, which could otherwise report a phantom deadlock.
 ///
-/// Assumptions: messages from one process to another arrive in order, and none is lost. Each process begins to chase as
-/// soon as it is blocked, so its request is also its first probe. Every process has its own site. No bounds are needed.
+/// Assumptions: channels are reliable and FIFO. A process starts detection as soon as it blocks, so its request doubles
+/// as its first probe. Each process runs at a separate site. No bounds are needed.
 struct ChandyMisraHaas<let processes: Int>: Specification {
   var transport = Transport.fifo
-  /// Whether a process ignores a probe along an edge that is gone.
+  /// Whether a process discards a probe that arrives along an edge that no longer exists.
   var checksEdges = true
   /// The maximum number of processes that one process can wait for at once.
   var maxRequests = processes - 1
@@ -29,7 +29,7 @@ struct ChandyMisraHaas<let processes: Int>: Specification {
   }
 
   struct State: BitwiseCopyable {
-    /// The processes whose reply each process waits for. While there are any, it is blocked.
+    /// The processes from which each process is awaiting a reply. A process is blocked until its set is empty.
     var waitsFor = Process.Map<Process.Set>([])
     /// The requests that a process has received, and not replied to.
     var pending = Process.Map<Process.Set>([])
@@ -131,11 +131,11 @@ struct ChandyMisraHaas<let processes: Int>: Specification {
 /// Naive deadlock detection: a coordinator asks each process which process it is waiting for, and looks for a cycle in
 /// the answers.
 ///
-/// The answers are from different times, so their edges may never have existed together. With two-phase locking that
-/// does no harm: a process that has released a lock never waits again. So all edges of a cycle last until the last of
-/// them is reported.
+/// The answers are collected at different times, so the reported edges may never have existed simultaneously. This is
+/// harmless under two-phase locking, where a process never waits again after releasing a lock. Every edge of a cycle
+/// therefore still exists when the last edge is reported.
 ///
-/// Aborted transactions are the exception. Each process waits for one other at a time.
+/// This argument fails if transactions can abort. In the model, a process waits for only one other process at a time.
 struct CentralDeadlockDetector<let processes: Int>: Specification {
   /// Whether all processes answer at the same moment.
   var collectsAtOnce = false

@@ -4,30 +4,32 @@ import DistCheck
 ///
 /// The three guarantees are as described in Kleppmann's lecture notes "Distributed Systems", section 5.1.
 ///
-/// A sender that sends each message once delivers it at most once. A sender that repeats it until it is acknowledged
-/// delivers it at least once. That becomes exactly once if the receiver remembers which messages it has processed. It
-/// must record this in the same transaction as the message's effect.
+/// Sending each message only once gives at-most-once delivery, and retransmitting it until it is acknowledged gives
+/// at-least-once delivery. For exactly-once delivery, the receiver must also record which messages it has processed, in
+/// the same transaction that applies their effects.
 ///
-/// No receiver remembers all messages forever. This one has a window: it remembers the last few numbers. How many does
-/// it need if the sender has n messages outstanding? Between two copies of a message, the receiver can process n − 1
-/// older and n − 1 newer messages. So it needs 2n − 1 numbers. If copies overtake each other, no window is enough.
+/// A receiver cannot remember every message forever, so ours keeps a window of the most recent sequence numbers.
+/// Suppose that the sender can have n messages outstanding. Between two copies of a message, the receiver may process
+/// n − 1 older and n − 1 newer messages, so the window must hold 2n − 1 numbers. If the network reorders messages, no
+/// window is large enough.
 ///
-/// An attacker on the wire replays and forges messages. An authentication code stops forgeries, but a replayed message
-/// has a valid code. So the receiver also has to refuse numbers that are too old for its window, as DTLS does.
+/// An attacker on the wire can replay and forge messages. An authentication code stops forgeries, but a replayed
+/// message has a valid code. The receiver must therefore also reject sequence numbers that are too old for its window,
+/// as DTLS does.
 ///
-/// Assumptions: an acknowledgement can take any time. A lost acknowledgement looks like a slow one, because it is sent
-/// again for the next copy. Nobody can forge a code or an acknowledgement. There are four messages, and at most three
-/// copies in flight.
+/// Assumptions: acknowledgements can be delayed arbitrarily. A lost acknowledgement is equivalent to a delayed one,
+/// because the next retransmission is acknowledged again. Authentication codes and acknowledgements cannot be forged.
+/// There are four messages, with at most three copies in flight.
 struct MessageDelivery: Specification {
   enum Moment: Enumeration { case before, together, after }
 
   var repeats = true
-  /// How many messages the sender sends at a time, counted from the first one that is not acknowledged.
+  /// The size of the send window, which starts at the first unacknowledged message.
   var outstanding = 2
   /// How many numbers the receiver remembers.
   var window = 3
-  /// When the receiver writes down the number of a message: before it processes the message, in the same transaction,
-  /// or after it.
+  /// When the receiver records a sequence number: before it processes the message, in the same transaction, or after
+  /// it.
   var writesDown = Moment.together
   var transport = Transport.fifo.losing
   var hasAttacker = false
@@ -134,7 +136,7 @@ struct MessageDelivery: Specification {
       .expects(.violates("at least once"))
 
     Model("one message at a time, a window of one", MessageDelivery(outstanding: 1, window: 1))
-    // An old copy is processed again: the window has to be three.
+    // An old copy is processed again, because the window would need to hold three numbers.
     Model("two messages at a time, a window of two", MessageDelivery(window: 2)).expects(.violates("at most once"))
     Model("copies overtake each other", MessageDelivery(transport: .unordered.losing))
       .expects(.violates("at most once"))

@@ -4,7 +4,8 @@ import DistCheck
 /// cleans it and passes it to the neighbour, who then has precedence.
 ///
 /// The solution of Chandy and Misra (1984), as specified in Hemphill's PlusCal module `DiningPhilosophers`. We use the
-/// same labels and names. Like that module, this file leaves out requests: a dirty fork is handed over unasked.
+/// same labels and names. Like that module, this file omits requests: a philosopher hands over a dirty fork without
+/// being asked.
 ///
 /// Assumptions: a philosopher reads and hands over forks atomically, and never dies. No bounds are needed.
 struct DiningPhilosophers<let count: Int>: Specification {

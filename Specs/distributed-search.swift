@@ -2,26 +2,27 @@ import DistCheck
 
 /// The checker's own breadth-first search on several MPI ranks, with flow control and checkpoints.
 ///
-/// Stern, Dill, "Parallelizing the Murφ Verifier", 1997: each state has one owner, and the other ranks send it there in
-/// batches. Bingham et al., "Industrial Strength Distributed Explicit State Model Checking", 2010 (PReach), is the
-/// source of the credits. The levels and the checkpoints are the checker's own.
+/// As in Stern and Dill, "Parallelizing the Murφ Verifier", 1997, each state is owned by one rank, and ranks send
+/// states to their owners in batches. The credit-based flow control comes from Bingham et al., "Industrial Strength
+/// Distributed Explicit State Model Checking", 2010 (PReach). The levels and checkpoints are our own additions.
 ///
-/// A rank explores its frontier, and sends a batch only if it has a credit for the owner. The owner's answer returns
-/// the credit. At the end of its frontier, the rank tells each other rank how many batches to expect. When it has
-/// stored all that it expects, it sends everybody the size of its next frontier, its *summary*. The next level begins
-/// once all summaries arrive. The states of the searched graph are called *nodes* here.
+/// While a rank explores its frontier, it spends one of its credits for an owner on each batch that it sends there. The
+/// owner's reply returns the credit. After finishing its frontier, the rank tells every other rank how many batches to
+/// expect. Once it has stored all its incoming batches, it broadcasts a *summary* with the size of its next frontier.
+/// The next level begins when all summaries have arrived. We call the states of the graph being searched *nodes*.
 ///
-/// Each rank appends its frontiers to a file. For a checkpoint, all ranks sync their files and tell rank 0 the lengths.
-/// Rank 0 writes them into the *manifest* before it begins the next level. The other ranks do not wait for that.
+/// Each rank appends its frontiers to a file. To take a checkpoint, all ranks sync their files and report the file
+/// lengths to rank 0. Rank 0 writes them into the *manifest* before it begins the next level. The other ranks do not
+/// wait for this write.
 ///
-/// Assumptions: messages between two ranks arrive in order, and only a kill loses them. A kill ends all ranks, and
-/// loses what they have not synced. The manifest is replaced atomically and durably.
+/// Assumptions: channels between ranks are FIFO, and lose messages only when the job is killed. Killing the job stops
+/// all ranks and discards any unsynced data. The manifest is replaced atomically and durably.
 ///
 /// Bounds: one graph of seven nodes in three levels. A rank explores a node in one step, and stores a batch in one
-/// step. Not modelled: the threads of a rank, violations and their traces, and a resumption with another number of
+/// step. Not modelled: the threads of a rank, violations and their traces, and resuming with a different number of
 /// ranks.
 struct DistributedSearch<let ranks: Int>: Specification {
-  /// How many batches a rank may have sent to another without an answer.
+  /// The maximum number of unacknowledged batches from one rank to another.
   var credits = 1
   var batchSize = 2
   /// The number of levels between checkpoints.
@@ -31,7 +32,7 @@ struct DistributedSearch<let ranks: Int>: Specification {
 
   /// Whether a level ends only when all batches are stored and answered. Otherwise the end messages suffice.
   var countsBatches = true
-  /// Whether a rank with a backlog goes on storing batches.
+  /// Whether a rank with a backlog continues to store batches.
   var alwaysReceives = true
   var needsCredit = true
   /// Whether a batch of the next level waits until its receiver has begun that level.
@@ -49,7 +50,8 @@ struct DistributedSearch<let ranks: Int>: Specification {
   typealias Depth = Bounded<0, 3>
   typealias Count = Bounded<0, 7>
 
-  /// The levels are {0}, {1, 2} and {3, 4, 5, 6}. With two ranks, nodes 1 and 2 each send three nodes to the other rank.
+  /// The levels are {0}, {1, 2} and {3, 4, 5, 6}. With two ranks, nodes 1 and 2 each send three nodes to the other
+  /// rank.
   func successors(_ n: Node) -> Node.Set {
     switch n.index {
     case 0: [1, 2]
@@ -374,7 +376,7 @@ struct DistributedSearch<let ranks: Int>: Specification {
       .expects(.deadlocks)
     Model("no credits", DistributedSearch<2>(needsCredit: false)).faults([.crash: 1])
       .expects(.violates("credits bound the batches under way"))
-    // One rank has all summaries and goes on. Another still lacks one, and stores the batch in the old level.
+    // One rank has all summaries and moves on. Another is still missing one, and stores the batch in the old level.
     Model("early batches are stored", DistributedSearch<3>(defersBatches: false)).faults([.crash: 1])
       .expects(.violates("a node is stored at its true distance"))
     // The receiver forgets the end message when it begins the level, and then waits for it.

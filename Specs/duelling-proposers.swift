@@ -1,9 +1,9 @@
 import DistCheck
 
-/// Duelling proposers: when Paxos decides, and how it can go on forever without a decision. Two proposers prepare in
-/// turn, each before the other's proposal is accepted.
+/// Duelling proposers: when Paxos terminates, and how it can livelock. Two proposers take turns preparing higher
+/// ballots, each pre-empting the other before its proposal is accepted.
 ///
-/// Lamport, "Paxos Made Simple", 2001, section 2.4, has this scenario. Its remedy is to elect a single proposer.
+/// Lamport, "Paxos Made Simple", 2001, section 2.4, describes this scenario. The remedy is to elect a single proposer.
 ///
 /// Ballots are not bounded. Paxos only compares ballot numbers, so the state keeps just the order of the proposers'
 /// latest ballots, and which of them each acceptor has promised to ignore. The state space is then finite, and a cycle
@@ -45,7 +45,7 @@ struct DuellingProposers<let proposers: Int, let acceptors: Int>: Specification 
       !crashed.contains(a) && !answers[p].contains(a) && !ignored[a].contains(p)
     }
 
-    /// Acceptor a takes part in the latest ballot of p, and in no lower one from now on.
+    /// Acceptor a joins p's latest ballot, and ignores all lower ballots from now on.
     mutating func answer(_ a: Acceptor, _ p: Proposer) {
       answers[p].insert(a)
       ignored[a] = Proposer.Set { q in overtakenBy[q].contains(p) }

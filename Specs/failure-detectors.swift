@@ -1,16 +1,17 @@
 import DistCheck
 
-/// Failure detectors: each process says which others it suspects of having crashed. What such a detector can promise
-/// depends on what is known of delays.
+/// Failure detectors: each process keeps a list of the processes that it suspects have crashed. The guarantees that a
+/// detector can provide depend on what is known about message delays.
 ///
 /// Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996. The detector is their
 /// example for partial synchrony. Processes send heartbeats, and suspect any process that has been silent for too long.
-/// After a wrong suspicion they wait longer. The actions are named as in the TLA+ module `EnvironmentController` by
-/// Tran, Konnov and Widder.
+/// After a false suspicion, they increase the timeout. The actions are named as in the TLA+ module
+/// `EnvironmentController` by Tran, Konnov and Widder.
 ///
-/// A detector promises two things. Completeness: crashed processes are suspected eventually, by all others (strong) or
-/// by one of them (weak). Accuracy: nobody is suspected before it crashes (strong), or at least one correct process is
-/// never suspected (weak). Eventual accuracy allows mistakes for some time. That makes eight classes:
+/// Detectors are classified by two properties. Completeness requires every crashed process to be suspected eventually,
+/// either by all correct processes (strong) or by at least one (weak). Accuracy requires that no process is suspected
+/// before it crashes (strong), or that some correct process is never suspected (weak). Eventual accuracy allows
+/// mistakes for an initial period. The combinations give eight classes:
 ///
 /// | accuracy        | strong completeness | weak completeness | heartbeats achieve it if    |
 /// |-----------------|---------------------|-------------------|-----------------------------|
@@ -19,18 +20,18 @@ import DistCheck
 /// | eventual strong | ◇P                  | ◇Q                | delays have a bound         |
 /// | eventual weak   | ◇S                  | ◇W                | delays have a bound         |
 ///
-/// ``ChandraTouegConsensus`` shows what ◇S is good for.
+/// ``ChandraTouegConsensus`` shows how to solve consensus with ◇S.
 ///
 /// Assumptions: a crashed process takes no more steps, at least one process never crashes, and every heartbeat arrives.
-/// A process counts as crashed once its last heartbeat has arrived, because nobody can tell before. A bound holds from
-/// the beginning; the paper also lets it begin later. A heartbeat carries the suspicions that its sender has when the
-/// heartbeat arrives.
+/// A process counts as crashed once its last heartbeat has arrived, because the crash is unobservable until then. Any
+/// bound on delays holds from the start, whereas the paper also allows it to take effect later. A heartbeat carries its
+/// sender's suspicions as of the moment of delivery.
 struct FailureDetector<let processes: Int>: Specification {
-  /// Whether a heartbeat of every correct process arrives between two ticks. Without a bound, it can take any time.
+  /// Whether a heartbeat from every correct process arrives between any two ticks. Otherwise delays are unbounded.
   var hasBound = true
-  /// How many ticks a process waits for a heartbeat in the beginning. If there is a bound, 2 are enough.
+  /// The initial heartbeat timeout, in ticks. If delays are bounded, 2 ticks are enough.
   var timeout = 1
-  /// Whether a process waits longer for another that it has suspected wrongly.
+  /// Whether a process increases its timeout for a peer after suspecting it falsely.
   var adapts = true
   /// Whether a process watches all others. Otherwise it watches only its neighbour on a ring.
   var watchesAll = true
@@ -39,13 +40,13 @@ struct FailureDetector<let processes: Int>: Specification {
 
   typealias Process = ID<Participants, processes>
   /// No process needs to count beyond 2. Without a bound, a heartbeat can take longer than any timeout, so the longest
-  /// timeout here stands for all that are longer.
+  /// timeout here also represents all longer ones.
   typealias Ticks = Bounded<0, 2>
 
   struct State: BitwiseCopyable {
     /// The output of each process's failure detector.
     var suspected = Process.Map<Process.Set>([])
-    /// How long a process waits for another.
+    /// Each process's timeout for each of its peers.
     var delta: Process.Map<Process.Map<Ticks>>
     var fromLastHeard = Process.Map(Process.Map<Ticks>(0))
     var correct = Process.Set.all

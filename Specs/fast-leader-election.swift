@@ -1,21 +1,23 @@
 import DistCheck
 
-/// ZooKeeper's fast leader election: the servers elect a leader whose history is as recent as those of a majority. So
-/// the leader has all committed transactions, and need not fetch a history as the leader of ``Zab`` does.
+/// ZooKeeper's fast leader election: the servers elect a leader whose history is at least as recent as those of a
+/// majority. The leader therefore already has every committed transaction and, unlike in ``Zab``, need not fetch a
+/// history.
 ///
-/// The election has no paper of its own. This file follows `lookForLeader` in ZooKeeper's `FastLeaderElection.java`.
+/// There is no paper on this election, so this file follows `lookForLeader` in ZooKeeper's `FastLeaderElection.java`.
 ///
-/// A server first votes for itself. It changes its vote whenever it hears of a better candidate, and decides when a
-/// majority votes for the same one. Since votes change, a server can decide for a candidate that never leads. It then
-/// times out, and begins the next round. A server that comes late joins the leader that a majority reports.
+/// Each server starts by voting for itself, and switches its vote whenever it learns of a better candidate. It decides
+/// once a majority votes for the same candidate. Because votes can change, a server may settle on a candidate that
+/// never becomes leader, in which case it times out and starts the next round. A latecomer follows the leader reported
+/// by a majority.
 ///
-/// Assumptions: servers crash, and may restart with nothing but their history. A looking server repeats its
-/// notification, and all others answer it. So it can hear from any server at any time. A notification arrives at once
-/// or never, but what the receiver has noted can be out of date. Timeouts last longer than an election, unless a fault
-/// shortens one.
+/// Assumptions: servers can crash and restart, losing everything except their history. A server in the looking state
+/// keeps resending its notification and all the others reply, so it can hear from any server at any time. A
+/// notification is either delivered immediately or lost, but the receiver's record of it can become stale. Timeouts are
+/// longer than an election, unless a fault makes one fire early.
 ///
-/// Not modelled: observers, weights, reconfiguration, and the synchronisation after an election. So histories do not
-/// change, and a vote only has to name its candidate. The fault budget bounds the rounds.
+/// Not modelled: observers, weights, reconfiguration, and the synchronisation after an election. As a result, histories
+/// never change, and a vote only has to name its candidate. The fault budget bounds the number of rounds.
 struct FastLeaderElection<let servers: Int>: Specification {
   var comparesEpochs = true
   /// Whether a server gives up an election that has produced no leader with a majority.
@@ -175,7 +177,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
     Always("nobody votes for a worse candidate than itself") { s in
       Server.all.allSatisfy { i in s.peer[i].hasDecided || better(s, s.peer[i].vote, i) == s.peer[i].vote }
     }
-    // A crash resets the round, and a server that joins a leader takes over the round that it is told.
+    // A crash resets the round, and a server that joins a leader adopts the round in the notification.
     Step("rounds never fall, and in one round a vote only improves") { s, t in
       Server.all.allSatisfy { i in
         let old = s.peer[i]
@@ -242,7 +244,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
 
     Model("two of three stop", FastLeaderElection<3>()).faults([.crash: 2])
       .expects(.violates("all that are up follow one leader"))
-    // A server decides for a candidate that then hears of a better one.
+    // A server settles on a candidate that then hears of a better one.
     Model("no time-outs", FastLeaderElection<3>(timesOut: false)).faults(.none)
       .refutes("all that are up follow one leader")
     Model("the highest transaction wins", FastLeaderElection<3>(comparesEpochs: false)).faults(.none)

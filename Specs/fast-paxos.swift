@@ -1,19 +1,20 @@
 import DistCheck
 
-/// Fast Paxos: proposers send their values straight to the acceptors, which saves the message delay of a leader in
-/// between. The acceptors can then vote for different values. After such a collision another round has to decide.
+/// Fast Paxos: proposers send their values directly to the acceptors, saving one message delay by bypassing the leader.
+/// Acceptors may then vote for different values, and such a collision must be resolved in another round.
 ///
 /// Lamport, "Fast Paxos", 2006. We use the same names. Rounds are what ``Paxos`` calls ballots, and coordinators are
-/// its leaders. Not modelled: the ways to save phase 1 after a collision.
+/// its leaders. Not modelled: the optimisations that skip phase 1 after a collision.
 ///
-/// The first round is fast, the others are classic. After a classic round, acceptors report votes for one value only.
-/// After a fast round these can be votes for several values, one of which may have been chosen. The coordinator can
-/// tell which, if any two fast quorums and any classic quorum have an acceptor in common.
+/// The first round is fast, and all later rounds are classic. All votes in a classic round are for the same value.
+/// After a fast round, however, acceptors may report votes for several values, one of which may have been chosen. The
+/// coordinator can identify that value provided that any two fast quorums and any classic quorum have an acceptor in
+/// common.
 ///
-/// Assumptions: as in ``Paxos``, messages can be lost, delayed, reordered and duplicated, and acceptors forget nothing.
-/// So the state keeps what has been sent in each round. Anybody can receive it at any later time, or never. All values
-/// are proposed from the beginning. Nobody can have voted before round 1, so it needs no phase 1. Only rounds are
-/// bounded.
+/// Assumptions: as in ``Paxos``, messages can be lost, delayed, reordered and duplicated, and acceptors have stable
+/// storage. The state therefore records the messages sent in each round, which may be received at any later time or not
+/// at all. Every value has already been proposed in the initial state. Round 1 skips phase 1, since there can be no
+/// earlier votes. Only the number of rounds is bounded.
 struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specification {
   /// The quorum size of a classic round: a majority.
   var classicQuorum = acceptors / 2 + 1
@@ -69,7 +70,7 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
     } then: { s, a, v in
       s.votes[1][v].insert(a)
     }
-    // An acceptor answers the coordinator of a classic round, and promises to ignore all lower ones.
+    // An acceptor answers the coordinator of a classic round, and promises to ignore all lower rounds.
     Action("Phase1b", for: Acceptor.self, Round.self) { s, a, i in
       i > s.rnd[a]
     } then: { s, a, i in
@@ -105,8 +106,8 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
     Acceptor.all.allSatisfy { a in s.hasVoted(a, 1) } && !Value.all.contains { v in isChosen(s, 1, v) }
   }
 
-  /// The last coordinator and the acceptors that stay up do all that they can. No step can be repeated, so this is weak
-  /// fairness of their steps alone.
+  /// The last coordinator and the surviving acceptors keep taking enabled steps. No step can be repeated, so this is
+  /// weak fairness of their steps alone.
   var othersKeepUp: Formula<State> {
     let waiting = forSome(Acceptor.self) { a -> Formula<State> in
       now { _ in a.index >= maxDown } && (enabled("Phase2bFast", a) || enabled("Phase1b", a) || enabled("Phase2b", a))

@@ -1,25 +1,26 @@
 import DistCheck
 
-/// Fencing tokens: a storage service remembers the newest lease, and refuses late requests from older leases. That
-/// holds whatever clocks do, and however long clients pause.
+/// Fencing tokens: a storage service remembers the newest lease, and rejects late requests from older leases. This is
+/// safe regardless of clock errors and client pauses.
 ///
-/// Kleppmann, "How to do distributed locking", 2016. ``LeaseLock`` has the clocks, and shows what happens without
+/// Kleppmann, "How to do distributed locking", 2016. ``LeaseLock`` also models clocks, and shows what happens without
 /// tokens.
 ///
-/// A token is a number that grows with each lease. Clients read a file, add their changes, and write the whole file
-/// back, repeatedly. The file has a version, which says how many times it was written.
+/// A token is a number that increases with each lease. Clients repeatedly read a file, modify it, and write the whole
+/// file back. The file's version number counts these writes.
 ///
-/// Assumptions: the storage does not fail, and answers at once. There are no timing assumptions: the lock service
-/// grants a new lease whenever it likes, and the old holder does not notice. A thread that is stuck in a late request
-/// counts as a separate client.
+/// Assumptions: the storage service never fails and responds immediately. There are no timing assumptions: the lock
+/// service may grant a new lease at any time, without the previous holder noticing. A thread that is stuck in a late
+/// request is modelled as a separate client.
 ///
-/// A search can handle only a few tokens and versions. A proof covers any number of steps, here with 60,000 of each:
+/// A search can handle only a few tokens and versions. A proof covers executions of any length, in this case with
+/// 60,000 tokens and versions:
 ///
 ///     distcheck prove Specs/fencing-tokens.swift -D highest=60000
 struct FencingTokens<let clients: Int, let highest: Int>: Specification {
   /// Whether the storage refuses a write if it has seen a newer token.
   var fencesWrites = true
-  /// Whether the storage does the same when a client reads.
+  /// Whether the storage refuses a read if it has seen a newer token.
   var fencesReads = true
 
   typealias Client = ID<Clients, clients>
@@ -104,7 +105,7 @@ struct FencingTokens<let clients: Int, let highest: Int>: Specification {
       .expects(.holds, distinctStates: 6_157, generatedStates: 15_343, depth: 13)
     Model("nothing is fenced", FencingTokens<3, 4>(fencesWrites: false, fencesReads: false))
       .refutes("no older holder writes after a newer one")
-    // The new holder has read without showing its token.
+    // The new holder has read the file without presenting its token.
     Model("only writes are fenced", FencingTokens<3, 4>(fencesReads: false)).refutes("no change is lost")
     Model("without the lemmas", FencingTokens<2, 3>())
       .checking("no older holder writes after a newer one", "no change is lost")

@@ -6,13 +6,13 @@ import DistCheck
 /// Howard, Malkhi and Spiegelman, "Flexible Paxos: Quorum Intersection Revisited", 2016; phases and variables are named
 /// as in ``Paxos``, where any two quorums intersect.
 ///
-/// A new leader must hear of every value that may have been chosen, so its phase 1 has to meet every earlier phase 2.
-/// The proof needs no more than that. A replicated log runs phase 2 for each entry, but phase 1 only for a new leader.
-/// Small phase 2 quorums therefore make it faster, at the cost of large phase 1 quorums.
+/// A new leader must learn of every value that may have been chosen, so its phase 1 quorum must intersect every earlier
+/// phase 2 quorum. This is all that the proof requires. A replicated log runs phase 2 for each entry, but phase 1 only
+/// when the leader changes. Small phase 2 quorums therefore make it faster, at the cost of large phase 1 quorums.
 ///
-/// Assumptions: as in ``Paxos``, messages can be lost, delayed, reordered and duplicated, and acceptors forget nothing.
-/// So the state keeps what has been sent in each ballot. Anybody can receive it at any later time, or never. Nobody can
-/// have voted before ballot 1, so its leader needs no phase 1. Only ballots are bounded.
+/// Assumptions: as in ``Paxos``, messages can be lost, delayed, reordered and duplicated, and acceptors have stable
+/// storage. The state therefore records the messages sent in each ballot, which may be received at any later time or
+/// not at all. Ballot 1 skips phase 1, since there can be no earlier votes. Only the number of ballots is bounded.
 struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Specification {
   typealias Acceptor = ID<Acceptors, acceptors>
   typealias Value = ID<Values, values>
@@ -34,7 +34,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
     var promises = Ballot.Map<Acceptor.Set> { b in b == 1 ? .all : [] }
     /// Phase 2a: the value that the leader has proposed.
     var proposal = Ballot.Map<Value?>(nil)
-    /// Phase 2b: the acceptors that have voted for it.
+    /// Phase 2b: the acceptors that have voted for the ballot's proposal.
     var votes = Ballot.Map<Acceptor.Set>([])
 
     /// The value of the latest vote that the acceptors in q report to the leader of ballot b. Since they have promised
@@ -46,7 +46,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
   }
 
   var actions: Actions<State> {
-    // An acceptor answers the leader of a ballot, and promises to ignore all lower ones.
+    // An acceptor answers the leader of a ballot, and promises to ignore all lower ballots.
     Action("Phase1b", for: Acceptor.self, Ballot.self) { s, a, b in
       b > s.maxBal[a]
     } then: { s, a, b in
@@ -74,7 +74,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
     phase2Quorums.contains { q in q.isSubset(of: s.votes[b]) }
   }
 
-  /// The last leader and the acceptors that stay up do all that they can. No step can be repeated, so this is weak
+  /// The last leader and the surviving acceptors keep taking enabled steps. No step can be repeated, so this is weak
   /// fairness of their steps alone.
   var othersKeepUp: Formula<State> {
     let waiting = forSome(Acceptor.self) { a -> Formula<State> in
@@ -87,7 +87,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
     Always("agreement") { s in
       Value.all.count { v in Ballot.all.contains { b in s.proposal[b] == v && isChosen(s, b) } } <= 1
     }
-    // In each lower ballot with another value, a quorum of phase 1 has not voted, and never will.
+    // For each lower ballot with a different value, some phase 1 quorum has not voted in it and never will.
     Always("proposals are safe") { s in
       Ballot.all.allSatisfy { b in
         Ballot.all.allSatisfy { c in
@@ -140,7 +140,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
     Model("disjoint halves", FlexiblePaxos<4, 2, 2>(phase1Quorums: Subset { q in q.count == 2 }))
       .expects(.violates("agreement"))
 
-    // A new leader needs three of four acceptors. A leader that stays in office needs only two.
+    // A new leader needs three of four acceptors. An established leader needs only two.
     Model("an acceptor stops", FlexiblePaxos<4, 2, 2>(maxDown: 1))
     Model("two acceptors stop", FlexiblePaxos<4, 2, 2>(maxDown: 2)).expects(.violates("the last ballot chooses"))
     Model("one leader, two acceptors stop", FlexiblePaxos<4, 2, 1>(maxDown: 2)).checking("the last ballot chooses")

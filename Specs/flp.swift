@@ -4,9 +4,10 @@ import DistCheck
 /// Consensus when one process may crash. This protocol never decides wrongly, but it has a run in which it never
 /// decides, even though no process crashes and every message arrives.
 ///
-/// Fischer, Lynch and Paterson, "Impossibility of Distributed Consensus with One Faulty Process", 1985: every
-/// deterministic protocol that never decides wrongly has a run, with at most one crash, in which it never decides. A
-/// search can show that only for one protocol. This one is ``BenOr`` with 0 in place of the coin.
+/// Fischer, Lynch and Paterson, "Impossibility of Distributed Consensus with One Faulty Process", 1985, prove that
+/// every deterministic protocol that never decides wrongly has a run, with at most one crash, in which it never
+/// decides. A model checker can demonstrate this only for a particular protocol. We use ``BenOr`` with the coin toss
+/// replaced by the constant 0.
 ///
 /// A round has two phases. In each phase, a process broadcasts a message, and then waits for messages from n - 1
 /// processes, including itself. It cannot wait for all n, because it cannot tell a crashed process from a slow one.
@@ -14,8 +15,8 @@ import DistCheck
 /// Assumptions: messages are never lost, but can be delayed arbitrarily. As in the paper, a process receives a message,
 /// computes and broadcasts in a single step.
 ///
-/// Nothing is bounded. Phases are numbered relative to the slowest process, so a cycle of states represents a run with
-/// infinitely many rounds. No process falls far behind, because the others soon decide without it.
+/// The model needs no bounds. Phases are numbered relative to the slowest process, so a cycle of states represents a
+/// run with infinitely many rounds. No process falls far behind, because the others soon decide without it.
 ///
 /// There are three ways around the theorem: assume that no process crashes, use a failure detector (Chandra and Toueg,
 /// 1996), or toss coins. The first two are models in `Companions/flp-models.swift`, and the third is ``BenOr``.

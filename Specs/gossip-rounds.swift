@@ -1,16 +1,16 @@
 import DistCheck
 
-/// How many rounds gossip takes. In a round, every node calls one of the others. With push, an informed caller tells
-/// the callee. With pull, the caller learns from an informed callee.
+/// How many rounds gossip takes. In each round, every node calls one other node. With push, an informed caller passes
+/// the update to the callee. With pull, the caller fetches it from an informed callee.
 ///
 /// Anti-entropy, as in Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987. Pull reaches the
 /// last few nodes much sooner than push.
 ///
-/// A call costs 1 for its header, plus 1 per database entry for each direction in which the database is sent. So push
-/// and pull together need the fewest calls, and can still cost the most.
+/// A call costs 1 for its header, plus 1 per database entry for each direction in which the database is sent. Push-pull
+/// can therefore be the most expensive style, even though it needs the fewest calls.
 ///
-/// Assumptions: no call is lost, and nothing is passed on within a round. Nodes are alike, so the state only counts
-/// them.
+/// Assumptions: calls are never lost, and a node does not forward an update in the round in which it receives it. Nodes
+/// are interchangeable, so the state stores only counts.
 ///
 ///     distcheck Specs/gossip-rounds.swift -D nodes=2...16 -D style=push,pull,both --plot rounds.svg
 struct GossipRounds: Specification {
@@ -80,10 +80,10 @@ struct GossipRounds: Specification {
   }
 }
 
-/// A rumour that dies: a node spreads it until it calls somebody who has heard it already. That saves messages. But in a
-/// large group, about a fifth of the nodes never hear it.
+/// A rumour that dies out: each node spreads it until it calls a node that has already heard it. This saves messages,
+/// but in a large group about a fifth of the nodes never hear the rumour.
 ///
-/// Rumour mongering with feedback and a counter of 1, in the terms of Demers et al. One call happens at a time.
+/// Demers et al. call this rumour mongering with feedback and a counter of 1. Calls happen one at a time.
 struct DyingRumour: Specification {
   var nodes = 5
 

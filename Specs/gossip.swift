@@ -1,14 +1,14 @@
 import DistCheck
 
-/// Anti-entropy: every site compares its copy of a database with that of another site, repeatedly. Updates spread like
-/// a disease, until every site has them.
+/// Anti-entropy: each site periodically compares its copy of a database with another site's copy. Updates spread like
+/// an epidemic until every site has them.
 ///
 /// Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987. We use the same names.
 ///
 /// A site that finds a difference can push its own value to its partner, pull the partner's value, or do both.
 ///
-/// Assumptions: a later update has a larger timestamp. Every site chooses each other site as its partner repeatedly; in
-/// the paper it chooses at random. The database has one entry, which is updated twice at most.
+/// Assumptions: later updates have larger timestamps. Each site picks every other site as its partner infinitely often,
+/// whereas in the paper it picks at random. The database has a single entry, which is updated at most twice.
 struct AntiEntropy<let sites: Int>: Specification {
   enum Exchange: Enumeration { case push, pull, pushPull }
   var exchange = Exchange.pushPull
@@ -62,7 +62,7 @@ struct AntiEntropy<let sites: Int>: Specification {
     Model("push-pull", AntiEntropy<3>())
       .expects(.holds, distinctStates: 27, generatedStates: 187, depth: 5)
 
-    // Nobody chooses the new site. With push it hears of no update, and with pull nobody hears of its own.
+    // No site contacts the new site. With push it receives no updates, and with pull its own updates never spread.
     Model("push, and a site that nobody knows", AntiEntropy<3>(exchange: .push, known: [0, 1]))
       .expects(.violates("every site has the latest update"))
     Model("pull, and a site that nobody knows", AntiEntropy<3>(exchange: .pull, known: [0, 1]))
@@ -77,11 +77,12 @@ struct AntiEntropy<let sites: Int>: Specification {
   }
 }
 
-/// Rumor mongering: a site that hears something new calls others to tell them. It loses interest once it has called too
-/// many that knew already. So the calls come to an end, but the rumour can die before everybody has heard it.
+/// Rumour mongering: a site that learns of an update calls other sites to pass it on. It loses interest after calling
+/// too many sites that already knew. The calls therefore stop eventually, but the rumour may die out before it reaches
+/// every site.
 ///
-/// The same paper's variant with push, feedback and a counter. As a backup, sites also run anti-entropy now and then,
-/// which reaches those whom the rumour has missed.
+/// This is the variant with push, feedback and a counter from the same paper. As a backup, sites occasionally run
+/// anti-entropy to reach any site that the rumour has missed.
 ///
 /// Assumptions: every call arrives. There is one rumour, which begins at the first site.
 struct RumorMongering<let sites: Int>: Specification {
@@ -90,7 +91,7 @@ struct RumorMongering<let sites: Int>: Specification {
   var hasAntiEntropy = true
 
   typealias Site = ID<Servers, sites>
-  /// A site has not heard the rumour, spreads it, or has heard it and lost interest.
+  /// A site either has not heard the rumour, is spreading it, or has lost interest in it.
   enum Phase: Enumeration { case susceptible, infective, removed }
 
   struct State: Variables {

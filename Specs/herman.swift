@@ -1,15 +1,16 @@
 import DistCheck
 
-/// Herman's self-stabilising ring. By tossing coins, an odd number of identical processes get from any state to one
-/// with a single token.
+/// Herman's self-stabilising ring. By tossing coins, an odd number of identical processes converge from any state to
+/// one with a single token.
 ///
-/// Herman's protocol (1990), as the examples of the model checker PRISM describe it. Each process has a bit, and holds
-/// a token if its bit equals that of the process before it. All processes step together: a token holder sets its bit at
-/// random, and every other process copies the bit before it. So a token stays or moves on, and two tokens that meet
-/// vanish.
+/// This is Herman's protocol (1990), as described in the examples of the PRISM model checker. Each process has a bit,
+/// and holds a token if its bit equals its predecessor's. The processes run in lockstep: a token holder sets its bit at
+/// random, and every other process copies its predecessor's bit. Each token thus either stays put or moves forward, and
+/// two tokens that meet annihilate each other.
 ///
-/// Three tokens at the distances a, b and c take 4abc/n steps on average. No start takes more than 4n²/27 on average; see
-/// the abstract of Bruna, Grigore, Kiefer, Ouaknine and Worrell, "Proving the Herman-Protocol Conjecture", 2015.
+/// With three tokens separated by distances a, b and c, the expected time to stabilise is 4abc/n steps. From any
+/// initial state, it is at most 4n²/27; see the abstract of Bruna, Grigore, Kiefer, Ouaknine and Worrell, "Proving the
+/// Herman-Protocol Conjecture", 2015.
 struct Herman<let processes: Int>: Specification {
   typealias Process = ID<Participants, processes>
 

@@ -1,38 +1,40 @@
 import DistCheck
 
-/// HotStuff: replicas agree on a block of commands, although some of them are faulty and may do anything. A leader
-/// collects their votes into certificates. The next leader hears from n - f replicas, and can propose at once.
+/// HotStuff: replicas agree on a block of commands, even if some of them are Byzantine. A leader combines their votes
+/// into certificates. A new leader can propose as soon as it has heard from n - f replicas.
 ///
 /// Yin, Malkhi, Reiter, Golan Gueta and Abraham, "HotStuff: BFT Consensus in the Lens of Blockchain", 2019, section 4
 /// (Basic HotStuff). We use the same names.
 ///
-/// In each view the leader proposes a node, which holds a block. Replicas vote for the node in three phases. The votes
-/// of n - f replicas are a quorum certificate (QC).
-/// 1. With a prepareQC, no other node can get one in this view.
-/// 2. With a precommitQC, enough replicas know the prepareQC that every new leader hears of it. Only now do replicas
-///    lock the node: they reject others, unless the leader shows a later prepareQC.
-/// 3. With a commitQC, so many replicas are locked that no other node gets a prepareQC any more. The node is decided.
+/// In each view, the leader proposes a node that contains a block, and the replicas vote on it in three phases. Votes
+/// from n - f replicas form a quorum certificate (QC).
+/// 1. A prepareQC guarantees that no other node can obtain a prepareQC in the same view.
+/// 2. A precommitQC guarantees that enough replicas hold the prepareQC for every new leader to learn of it. Only then
+///    do replicas lock on the node, rejecting other nodes unless the leader presents a later prepareQC.
+/// 3. A commitQC guarantees that too many replicas are locked for any other node to obtain a prepareQC, so the node is
+///    decided.
 ///
-/// Assumptions: at most f of 3f + 1 replicas are faulty, and nobody can sign for another. Faulty replicas have no
-/// state. Their votes are modelled by an action. They vote for anything, and faulty leaders propose anything that they
-/// can justify.
+/// Assumptions: at most f of the 3f + 1 replicas are faulty, and signatures cannot be forged. Faulty replicas are
+/// modelled without state, by an action that can vote for any node. A faulty leader can propose any node that it can
+/// justify.
 ///
-/// There are two nodes, which conflict. Any extension of a node is treated as the node itself. Views are bounded, and
-/// end for all replicas at once. This loses no behaviour: no step depends on a later view, so the steps can be
+/// The model has two conflicting nodes. Any extension of a node is treated as the node itself. Views are bounded, and
+/// end for all replicas at once. There is no loss of generality: no step depends on a later view, so the steps can be
 /// reordered until the views no longer overlap.
 ///
-/// Liveness: views end by timeouts, except for the last. There the network has settled, and timeouts are long enough.
+/// Liveness: every view but the last ends with a timeout. In the last view, we assume that the network has stabilised
+/// and that timeouts are long enough.
 struct HotStuff<let correct: Int>: Specification {
-  /// How many replicas are faulty, besides the correct ones.
+  /// The number of faulty replicas, in addition to the correct ones.
   var f = 1
   /// The number of views, which is at most 3.
   var views = 2
-  /// Whether replicas remember in a new view what they have locked.
+  /// Whether replicas keep their locks across view changes.
   var keepsLock = true
-  /// Whether replicas lock a node one phase early, when it has a prepareQC. Protocols with two phases do that. Their
-  /// new leaders have to wait until they know of every lock, as in ``Tendermint``.
+  /// Whether replicas lock a node one phase early, when it has a prepareQC, as two-phase protocols do. Their new
+  /// leaders have to wait until they know of every lock, as in ``Tendermint``.
   var locksEarly = false
-  /// Whether a later certificate convinces a replica that has locked another node.
+  /// Whether a later certificate overrides a replica's lock on another node.
   var hasLivenessRule = true
   /// How many more replicas are down forever, besides the f that are tolerated.
   var down = 0
@@ -97,7 +99,7 @@ struct HotStuff<let correct: Int>: Specification {
 
   var actions: Actions<State> {
     // The leader hears from n - f replicas, and proposes a node that extends highQC: the latest prepareQC among theirs.
-    // Faulty replicas can show it any certificate that there is.
+    // Faulty replicas can present any existing certificate.
     Action("Propose", for: Node.self, View.self, fairness: .weak) { s, node, highQC in
       !s.isLeaderFaulty && s.justify.allSatisfy { $0 == nil } && s.certified[node].contains(highQC)
         && s.prepareQC.count { qc in (qc?.viewNumber ?? 0) <= highQC } + f >= quorum
@@ -129,8 +131,8 @@ struct HotStuff<let correct: Int>: Specification {
       s.decided[i] = node
     }
 
-    // The faulty replicas vote for a node. If one of them leads, it also proposes the node, with the latest certificate
-    // that there is for it.
+    // The faulty replicas vote for a node. If one of them leads, it also proposes the node, with its latest
+    // certificate.
     Action("FaultyVote", for: Node.self, fault: .byzantine) { s, node in
       !s.faultyVotes.contains(node)
     } then: { s, node in
@@ -138,7 +140,7 @@ struct HotStuff<let correct: Int>: Specification {
       if s.isLeaderFaulty { s.justify[node] = s.certified[node].max() }
     }
 
-    // The timeout of the pacemaker. The next leader may be faulty or not.
+    // The pacemaker times out. The next leader may be either correct or faulty.
     Action("NextView", for: Bool.self, fairness: .weak) { s, _ in
       s.curView < views
     } then: { s, isLeaderFaulty in
@@ -166,13 +168,13 @@ struct HotStuff<let correct: Int>: Specification {
       Replica.all.allSatisfy { i in s.decided[i] == nil || s.decided[i] == t.decided[i] }
     }
     Lemmas {
-      // It follows that conflicting nodes get no certificates of the same phase and view.
+      // This implies that conflicting nodes cannot both be certified in the same phase and view.
       Always("a replica votes for one node in each phase") { s in
         s.prepareVotes[0].isDisjoint(with: s.prepareVotes[1])
           && s.preCommitVotes[0].isDisjoint(with: s.preCommitVotes[1])
           && s.commitVotes[0].isDisjoint(with: s.commitVotes[1])
       }
-      // A replica that rejects the proposal casts no prepare vote, and still goes on.
+      // A replica that rejects the proposal casts no prepare vote, but still takes part in later phases.
       Step("a replica takes the phases in order") { s, t in
         Replica.all.allSatisfy { i in
           (hasVoted(i, s.prepareVotes) || !hasVoted(i, t.prepareVotes) || !hasVoted(i, s.preCommitVotes))
@@ -196,7 +198,8 @@ struct HotStuff<let correct: Int>: Specification {
         }
         return s.prepareQC.allSatisfy(exists) && s.lockedQC.allSatisfy(exists)
       }
-      // Every quorum contains one of any n - 2f correct replicas. Liveness rests on the first invariant, safety on the second.
+      // Every quorum intersects every set of n - 2f correct replicas. Liveness relies on the first invariant, and
+      // safety on the second.
       Always("n - 2f correct replicas have a prepareQC as late as any lock") { s in
         s.lockedQC.allSatisfy { lock in
           s.prepareQC.count { qc in (qc?.viewNumber ?? 0) >= (lock?.viewNumber ?? 0) } >= correct - f

@@ -1,18 +1,18 @@
 import DistCheck
 
-/// Timestamps that respect cause and effect, like logical clocks, and stay close to the time of day.
+/// Timestamps that respect causality, like logical clocks, while staying close to physical time.
 ///
 /// Kulkarni, Demirbas, Madappa, Avva and Leone, "Logical Physical Clocks", 2014. Names are as in the paper and in
 /// Demirbas's module `hlc`.
 ///
-/// A timestamp has two parts. The first, l, is the latest physical time that a process has heard of, by its own clock
-/// or in a message. While l stays the same, the second part, c, counts events. So l is ahead of a process's own clock
-/// only as far as physical clocks differ. A naive clock has no c, and adds 1 to l at each event. Then messages that go
-/// back and forth can drive l ahead of all physical clocks.
+/// A timestamp has two parts. The first, l, is the latest physical time that the process has seen, either on its own
+/// clock or in a message. The second, c, counts the events that occur while l is unchanged. As a result, l never leads
+/// the local clock by more than the clock skew. A naive algorithm omits c and increments l at every event, so a rapid
+/// exchange of messages can push l ahead of every physical clock.
 ///
-/// Assumptions: physical clocks differ by at most ε, and each advances between two events of its process. Here it
-/// advances by 1 with each event. Each process has a mailbox for one message, and a newer message replaces it. Only
-/// time is bounded.
+/// Assumptions: physical clocks differ by at most ε, and a process's clock advances between any two of its events. In
+/// this model, it advances by 1 with each event. Each process has a single-slot mailbox, in which a new message
+/// overwrites the previous one. Only time is bounded.
 struct HybridLogicalClocks<let N: Int, let STOP: Int>: Specification {
   /// ε: the maximum difference between physical clocks that the processes assume.
   var epsilon = 2

@@ -1,20 +1,20 @@
 import DistCheck
 
-/// A payment service with idempotency keys. A customer whose request is not answered sends it again, with the same key.
-/// The service remembers its answer under that key, so that it charges the customer once.
+/// A payment service with idempotency keys. A customer who gets no response retries the request with the same key. The
+/// service stores its response under that key, so the customer is charged only once.
 ///
 /// Leach, "Implementing Stripe-like Idempotency Keys in Postgres", 2017. Jena and Dalal, "The Idempotency-Key HTTP
 /// Header Field", an Internet-Draft of the IETF.
 ///
 /// Three things can go wrong:
-/// - Two requests with the same key come at the same time, and neither finds the key. So the service has to look for a
-///   key and to reserve it in one step.
+/// - Two requests with the same key arrive concurrently, and neither finds the key. To prevent this, the service must
+///   look up and reserve the key atomically.
 /// - The key expires before the last retry.
-/// - The service crashes after it has charged the customer, and before it has written that down. Then only the bank
-///   knows. So the service has to pass the key on to the bank.
+/// - The service crashes after charging the customer but before recording the charge. Only the bank then knows about
+///   the charge, so the service must pass the key on to the bank.
 ///
-/// Assumptions: requests and answers take less than a tick of the clock. When the service crashes, it frees the keys
-/// that were reserved. The bank's keys do not expire. Bounds: one payment, and three attempts at it.
+/// Assumptions: requests and responses take less than one clock tick. A crash releases any keys that the service had
+/// reserved. The bank's keys never expire. Bounds: one payment, with three attempts.
 struct IdempotencyKeys: Specification {
   var reserves = true
   /// How many ticks the service keeps a key.
@@ -42,7 +42,7 @@ struct IdempotencyKeys: Specification {
   }
 
   var actions: Actions<State> {
-    /// The customer is impatient: an attempt need not be over when the next one begins.
+    /// The customer may retry while an earlier attempt is still in progress.
     Action("Send", for: Attempt.self) { s, a in
       s.phase[a] == .unsent && (a == 0 || s.phase[a.previous] != .unsent) && !s.phase.contains(.answered)
     } then: { s, a in

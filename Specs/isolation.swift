@@ -16,10 +16,10 @@ import DistCheck
 /// read-only anomaly of Fekete, O'Neil and O'Neil (2004).
 ///
 /// The store keeps all versions of two rows. Each model has a few transactions with fixed programs, which would be
-/// correct if they ran serially. A transaction first reads, and writes when it commits. The result is correct if some
-/// serial order of the committed transactions explains what they read.
+/// correct if they ran serially. A transaction performs its reads first, and applies its writes at commit time. The
+/// result is correct if some serial order of the committed transactions explains what they read.
 ///
-/// Assumptions: there are no crashes, and no phantoms, because no rows are added. ``KeyValueStore`` has snapshot
+/// Assumptions: there are no crashes, and no phantoms, because no rows are added. ``KeyValueStore`` models snapshot
 /// isolation with arbitrary transactions.
 struct Isolation: Specification {
   enum Level: String, Enumeration {
@@ -48,7 +48,7 @@ struct Isolation: Specification {
   enum Task {}
   typealias Transaction = ID<Task, 4>
 
-  /// What the transactions read and then write.
+  /// The read set and write set of each transaction.
   var programs: [(reads: Rows, writes: Rows)] {
     switch anomaly {
     case .readSkew: [([], .all), (.all, [])]
@@ -98,7 +98,7 @@ struct Isolation: Specification {
 
   func canCommit(_ s: State, _ t: Transaction) -> Bool {
     let committed = s.committed.union([t])
-    // The first to commit wins.
+    // First committer wins.
     let isFirst = s.committed.subtracting(s.snapshot[t]).allSatisfy { u in writes(u).isDisjoint(with: writes(t)) }
     switch level {
     case .readCommitted: return true

@@ -1,13 +1,15 @@
 import DistCheck
 
-/// An election in a ring of processes that have no identities. No deterministic protocol can do that, but coins can: each
-/// process draws a number, and the greatest number that only one has drawn wins. If there is none, all draw again.
+/// Leader election in a ring of anonymous processes. No deterministic protocol can solve this problem, but a randomised
+/// one can. Each process draws a number, and the highest unique number wins. If no number is unique, they all draw
+/// again.
 ///
-/// The synchronous protocol of Itai and Rodeh, as the example leader_sync of the model checker PRISM describes it. That
-/// example only finds out whether a number is unique; this file also names the winner. Processes know the size of the ring.
-/// In each step, every process passes on the number that it has last received, so after n - 1 steps it has seen all.
+/// This is the synchronous protocol of Itai and Rodeh, as described in the PRISM model checker's leader_sync example.
+/// That example only determines whether a unique number exists, whereas we also identify the winner. Processes know the
+/// size of the ring. In each step, every process forwards the last number that it received, so it has seen all the
+/// numbers after n - 1 steps.
 ///
-/// Assumptions: all processes step together, and no message is lost.
+/// Assumptions: all processes run in lockstep, and no message is lost.
 struct ItaiRodeh<let processes: Int>: Specification {
   /// The largest number that a process can draw. The smallest is 1.
   var range = 2

@@ -1,21 +1,21 @@
 import DistCheck
 
-/// Kafka's idempotent producer: records get into the log once and in order, although several requests are in flight
-/// and any of them may be sent again.
+/// Kafka's idempotent producer: records are appended to the log once and in order, even when several requests are in
+/// flight and any of them may be retried.
 ///
 /// The design is known as KIP-98. This file follows Kafka's code: the classes `ProducerAppendInfo` and
 /// `ProducerStateEntry` for the broker, and `TransactionManager` for the new epoch after a gap.
 ///
-/// A producer gets an id when it starts, and numbers its batches. The broker appends only the batch with the next
-/// sequence number. It remembers the last few numbers of each producer (five, in Kafka), and acknowledges those again
-/// without appending. It refuses any other number as out of order.
+/// A producer is assigned an ID at startup, and gives each batch a sequence number. The broker appends a batch only if
+/// it has the next expected number. The broker also remembers each producer's last few sequence numbers (five in
+/// Kafka), so that it can acknowledge duplicates without appending them. Any other batch is rejected as out of order.
 ///
-/// Such a refusal is normal while an earlier batch waits for its retry. If there is no earlier batch, the producer has
-/// given one up, and left a gap. It then begins a new epoch, and numbers the remaining batches from 0. The broker
-/// refuses older epochs from then on.
+/// Such a rejection is normal while an earlier batch is waiting to be retried. If no earlier batch is pending, the
+/// producer must have abandoned one and left a gap in the sequence. It then starts a new epoch and renumbers the
+/// remaining batches from 0. From then on, the broker rejects older epochs.
 ///
-/// Assumptions: a connection keeps the order of requests and of responses. The broker loses nothing, as with
-/// `acks=all`. Bounds: one partition, four batches of one record each, and one restart.
+/// Assumptions: a connection delivers requests and responses in order. The broker never loses data, as with `acks=all`.
+/// Bounds: one partition, four batches of one record each, and one restart.
 struct KafkaIdempotentProducer: Specification {
   /// `enable.idempotence`: whether the broker looks at sequence numbers.
   var isIdempotent = true
@@ -23,8 +23,8 @@ struct KafkaIdempotentProducer: Specification {
   var maxInFlight = 2
   /// How many sequence numbers the broker remembers.
   var retained = 2
-  /// Whether a producer that the broker does not know can begin with any number. Kafka allows that, since it forgets
-  /// producers after a while.
+  /// Whether the broker accepts any initial sequence number from an unknown producer. Kafka allows this because its
+  /// producer state expires after a while.
   var acceptsAnyFirstNumber = false
   /// Whether the application resends unacknowledged records after a restart.
   var resendsAfterRestart = false
@@ -44,7 +44,7 @@ struct KafkaIdempotentProducer: Specification {
   enum Outcome: Enumeration { case ok, outOfOrder, oldEpoch, retriable }
   struct Response: NetworkMessage { var record: Record, outcome: Outcome }
 
-  /// What the broker knows of a producer.
+  /// The broker's record of a producer.
   struct Entry { var epoch: Epoch, lastSequence: Bounded<0, 3> }
 
   struct State: Variables {
@@ -53,7 +53,7 @@ struct KafkaIdempotentProducer: Specification {
     var epoch: Epoch = 0
     var nextSequence: Bounded<0, 4> = 0
     var unsent = Subset<Record>.all
-    /// The batches that have a number, and are neither acknowledged nor given up.
+    /// The batches that have a sequence number but have not been acknowledged or abandoned.
     var pending = Record.Map<Batch?>(nil)
     var inFlight = Subset<Record>()
     @Ghost var acknowledged = Subset<Record>()
@@ -61,7 +61,7 @@ struct KafkaIdempotentProducer: Specification {
 
     var requests = Network<3, Batch>(.fifo)
     var responses = Network<3, Response>(.fifo)
-    /// Requests of a closed connection, which the broker may still read.
+    /// Requests from a closed connection, which the broker may still read.
     var late = Network<3, Batch>(.fifo)
 
     // The broker's state.
@@ -211,7 +211,7 @@ struct KafkaIdempotentProducer: Specification {
       .checking("records are written in order", "what is acknowledged is in the log")
 
     Model("the producer restarts", KafkaIdempotentProducer()).faults([.crash: 1, .loss: 1])
-    // The new producer has another id, so the broker sees no duplicate. Preventing this duplicate requires
+    // The new producer has a different ID, so the broker cannot detect the duplicate. Preventing it requires
     // transactions.
     Model("the application sends again after a restart", KafkaIdempotentProducer(resendsAfterRestart: true))
       .faults([.crash: 1]).expects(.violates("no record is written twice"))

@@ -1,27 +1,27 @@
 import DistCheck
 
 /// A Kafka transaction that writes to two partitions. Either both records commit or neither does, even if the
-/// coordinator fails after it has told only one partition.
+/// coordinator fails after notifying only one partition.
 ///
-/// The design is known as KIP-98. This file follows Kafka's code: actions have the names of its requests, and the class
-/// `ProducerAppendInfo` has the check of markers. ``KafkaTransactions`` has the other half: offsets, zombie producers
-/// and late requests, with one partition.
+/// The design is known as KIP-98. This file follows Kafka's code: the actions are named after its requests, and markers
+/// are validated as in the class `ProducerAppendInfo`. ``KafkaTransactions`` covers the rest of the design for a single
+/// partition: offsets, zombie producers and late requests.
 ///
-/// The producer tells the coordinator of each partition before it writes there. At the end, the coordinator writes the
-/// decision into its own log, and answers the producer. Then it sends each partition a *marker*, which commits or
-/// aborts what the producer has open there. This is a two-phase commit in which nobody votes: a partition that has
-/// taken a record cannot refuse the marker.
+/// The producer registers each partition with the coordinator before writing to it. To end the transaction, the
+/// coordinator logs its decision and replies to the producer. It then sends each partition a *marker*, which commits or
+/// aborts the producer's pending records. This is two-phase commit without the voting: a partition that has accepted a
+/// record cannot refuse the marker.
 ///
-/// A new coordinator finds the decision in the log, and sends the markers again. A marker does not name its
-/// transaction. So it carries the coordinator's epoch, to prevent a late marker from the old coordinator from ending
-/// the next transaction.
+/// After a failover, the new coordinator reads the decision from the log and resends the markers. A marker does not
+/// identify its transaction, so a delayed marker from the old coordinator could end the next transaction. To prevent
+/// this, each marker carries the coordinator's epoch.
 ///
-/// Markers arrive at different times. So a consumer can see one record of a transaction before the other.
+/// Markers arrive at different times, so a consumer can see one record of a transaction before the other.
 ///
-/// Assumptions: the logs of the coordinator and the partitions are replicated, and lose nothing. The producer's
-/// requests and the answers to markers take no time. Bounds: one producer, and two transactions.
+/// Assumptions: the logs of the coordinator and the partitions are replicated and never lose data. The producer's
+/// requests and the marker acknowledgements are instantaneous. Bounds: one producer, and two transactions.
 struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
-  /// Whether a partition refuses the markers of a coordinator once it has heard of a newer one.
+  /// Whether a partition rejects markers from an old coordinator once it has seen a newer one.
   var fencesCoordinators = true
   /// Whether a transaction timeout bumps the producer's epoch, which fences the producer.
   var fencesOnTimeout = true
@@ -147,7 +147,7 @@ struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
       s.coordinator.decision = .abort
       if fencesOnTimeout { s.coordinator.producerEpoch += 1 }
     }
-    // Another broker becomes the coordinator, and reads the log. Markers of the old one may still be in flight.
+    // Another broker becomes the coordinator, and reads the log. Markers from the old one may still be in flight.
     Action("FailOver", fault: .crash) { s in
       s.coordinator.epoch += 1
       s.coordinator.sent = []
@@ -204,7 +204,7 @@ struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
   static var models: Models {
     Model("two partitions", KafkaTransactionOverPartitions<2>()).faults([.crash: 1, .pause: 1])
     Model("two partitions, more faults", KafkaTransactionOverPartitions<2>()).faults([.crash: 2, .pause: 2]).nightly()
-    // A late marker of the first transaction ends the second one in one partition.
+    // A late marker from the first transaction ends the second one in one partition.
     Model("the old coordinator is not fenced", KafkaTransactionOverPartitions<2>(fencesCoordinators: false))
       .faults([.crash: 1]).refutes("all records of a transaction count, or none")
     // The producer does not notice the abort. It goes on to the other partition, and commits half a transaction.

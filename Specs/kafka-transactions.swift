@@ -2,24 +2,24 @@ import DistCheck
 
 /// Kafka transactions: an application reads records, processes them, and writes the results, each exactly once.
 ///
-/// The design is known as KIP-98. The late requests are those of KIP-890, "Transactions Server-Side Defense", 2022.
-/// Actions have the names of the protocol's requests. Vanlightly's TLA+ module `kafka_transactions` covers the first
-/// two.
+/// The design is known as KIP-98, and the problem of late requests is described in KIP-890, "Transactions Server-Side
+/// Defense", 2022. The actions are named after the protocol's requests. Vanlightly's TLA+ module `kafka_transactions`
+/// covers the first two requests.
 ///
-/// A transaction holds a result and the offset up to which the application has read. Either both commit, or neither
-/// does. When an instance of the application is presumed dead, another one takes its place. It gets a newer epoch from
-/// the transaction coordinator. If the old one is alive after all, it is a zombie: coordinator and partitions refuse
-/// its older epoch.
+/// A transaction atomically commits a result together with the application's read offset. When an instance of the
+/// application is presumed dead, a replacement starts and obtains a newer epoch from the transaction coordinator. If
+/// the old instance is in fact still running, it is a zombie, and the coordinator and partitions reject its stale
+/// epoch.
 ///
-/// That leaves one hole. A request is delayed, so the producer aborts its transaction. Then the request arrives, with
-/// an epoch that is still valid. If no transaction is going on, the partition begins one that nobody will ever end, and
-/// no consumer gets past it. If the next one has begun, the late record becomes a part of it. KIP-890 closes the hole
-/// in two steps. First, a partition asks the coordinator whether there is a transaction. Then, each transaction has its
-/// own epoch.
+/// One problem remains. Suppose that a request is delayed, the producer aborts its transaction, and the request then
+/// arrives with an epoch that is still valid. If no transaction is in progress, the partition opens one that will never
+/// end, which blocks all consumers. If the next transaction has already begun, the late record becomes part of it.
+/// KIP-890 fixes this in two steps. The first makes the partition verify with the coordinator that a transaction is in
+/// progress, and the second gives each transaction its own epoch.
 ///
-/// Assumptions: brokers do not fail, and the end of a transaction reaches its partition at once;
-/// ``KafkaTransactionOverPartitions`` does without both assumptions. Not modelled: sequence numbers, by which a
-/// partition recognises a request that is sent twice (``KafkaIdempotentProducer``). Bounds: two records, and epochs.
+/// Assumptions: brokers do not fail, and the end of a transaction reaches its partition immediately.
+/// ``KafkaTransactionOverPartitions`` drops both assumptions. Not modelled: sequence numbers, which let a partition
+/// detect duplicate requests (``KafkaIdempotentProducer``). Bounds: two records, and a limited number of epochs.
 struct KafkaTransactions: Specification {
   enum Defence: Enumeration { case none, verification, epochs }
 
@@ -53,7 +53,7 @@ struct KafkaTransactions: Specification {
 
     // The coordinator's state.
     var newestEpoch: Epoch = 0
-    /// Whether there is a transaction that the partition takes part in.
+    /// Whether the partition is part of an ongoing transaction.
     var isOngoing = false
     var committedOffset: Offset = 0
 
@@ -65,7 +65,7 @@ struct KafkaTransactions: Specification {
 
     var late = Network<1, Produce>(.unordered)
 
-    /// The coordinator ends the transaction, and writes that into the partition, together with the newest epoch.
+    /// The coordinator ends the transaction, and writes the outcome to the partition, together with the newest epoch.
     mutating func end(_ result: Result) {
       if !isOngoing { return }
       isOngoing = false

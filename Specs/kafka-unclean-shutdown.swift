@@ -6,15 +6,16 @@ import DistCheck
 /// The design is KIP-966, "Eligible Leader Replicas", with the broker epochs of KIP-903. ``KafkaReplication`` explains
 /// the in-sync replicas (the ISR) and the high watermark.
 ///
-/// A broker that registers after an unclean shutdown leaves the ISR, and has to catch up. Before KIP-966, the last
-/// replica stayed in the ISR all the same. It became the leader again, and its followers removed what it had lost. Now:
+/// A broker that registers after an unclean shutdown is removed from the ISR and has to catch up. Before KIP-966, the
+/// last replica in the ISR was exempt. It became the leader again, and its followers truncated the records that it had
+/// lost. The new rules are:
 /// 1. The high watermark advances only while the ISR has at least `minISR` members.
-/// 2. So a replica that leaves the ISR below that size keeps all committed records. The controller lists it among the
-///    eligible leader replicas (the ELR), and elects one of these if the ISR is empty.
+/// 2. If a replica's removal leaves the ISR below that size, the replica therefore still has all committed records. The
+///    controller adds it to the eligible leader replicas (the ELR), and elects one of these if the ISR is empty.
 /// 3. An unclean shutdown removes a broker from both sets.
 ///
-/// Assumptions: the controller does not fail, and brokers hear of its decisions at once. So leader epochs are left out.
-/// A fetch and its answer are one step. A broker that has shut down may stay down forever. Not modelled: the unclean
+/// Assumptions: the controller does not fail, and brokers learn of its decisions immediately, so we omit leader epochs.
+/// A fetch and its response are a single step. A broker that has shut down may stay down forever. Not modelled: unclean
 /// recovery, which picks a leader when both sets are empty. Bounds: two records, and three restarts of each broker.
 struct KafkaUncleanShutdown<let brokers: Int>: Specification {
   /// The minimum number of in-sync replicas: Kafka's setting `min.insync.replicas`.
@@ -33,12 +34,12 @@ struct KafkaUncleanShutdown<let brokers: Int>: Specification {
   typealias BrokerEpoch = Bounded<0, 3>
   enum Status: Enumeration { case running, shutDown, crashed }
 
-  /// A follower's latest fetch, which tells how long its log is.
+  /// A follower's latest fetch, which reveals the length of its log.
   struct Fetch { var offset: Offset, brokerEpoch: BrokerEpoch }
   /// The leader's request to add a follower to the ISR.
   struct Expansion { var follower: Broker, brokerEpoch: BrokerEpoch }
 
-  /// The leader, and what it has in memory.
+  /// The leader and its in-memory state.
   struct Leader {
     var id: Broker
     /// The length of the leader's log when it was elected. An earlier leader may have committed all of those records.
@@ -96,7 +97,7 @@ struct KafkaUncleanShutdown<let brokers: Int>: Specification {
       s.written += 1
       s.log[leader.id].append(s.written)
     }
-    // A follower removes what its leader lacks, and gets the next record.
+    // A follower truncates any records that its leader lacks, and fetches the next record.
     Action("Fetch", for: Broker.self, fairness: .weak.each) { s, b in
       s.status[b] == .running && s.leader?.id != b ? s.runningLeader : nil
     } then: { s, b, leader in
@@ -223,7 +224,7 @@ struct KafkaUncleanShutdown<let brokers: Int>: Specification {
 
     Model("two brokers stay down", KafkaUncleanShutdown<3>()).faults([.pause: 2]).refutes(progress)
     Model("two unclean shutdowns", KafkaUncleanShutdown<3>()).faults([.crash: 2]).refutes("no committed record is lost")
-    // The last member of the ISR returns without a record, and the other broker that has the record removes it.
+    // The last ISR member restarts with a record missing, and the other broker then truncates its own copy.
     Model("the last replica standing", KafkaUncleanShutdown<3>(hasELR: false)).faults([.crash: 1, .pause: 1])
       .refutes("no committed record is lost")
     Model("the leader commits alone", KafkaUncleanShutdown<3>(isMinISRStrict: false)).faults([.crash: 1])

@@ -1,19 +1,21 @@
 import DistCheck
 
-/// A key-value store with snapshot isolation: a transaction works on a copy of the store, made when it is opened. When it
-/// is closed, what it has written is merged into the store. If another transaction has meanwhile committed a write to one
-/// of the keys that it has written, it can only be rolled back.
+/// A key-value store with snapshot isolation: each transaction works on a snapshot taken when it is opened, and its
+/// writes are merged into the store when it is closed. A transaction must roll back if another transaction has
+/// meanwhile committed a write to any key that it has written.
 ///
-/// Berenson, Bernstein, Gray, Melton, O'Neil and O'Neil, "A Critique of ANSI SQL Isolation Levels", 1995; actions and names
-/// as in the module `KeyValueStore` by Helwer.
+/// Berenson, Bernstein, Gray, Melton, O'Neil and O'Neil, "A Critique of ANSI SQL Isolation Levels", 1995. Actions and
+/// names follow the module `KeyValueStore` by Helwer.
 ///
-/// Assumptions: every action is atomic, the merge included. Transactions have no program: each writes what it likes,
-/// and is closed or rolled back at any time. After that its identity can be used again. No bounds are needed.
+/// Assumptions: every action is atomic, including the merge. Transactions do not follow fixed programs: they make
+/// arbitrary writes, and may close or roll back at any time. A finished transaction's ID can be reused. No bounds are
+/// needed.
 ///
-/// Snapshot isolation loses no update, but it permits *write skew*: two transactions see the same store, write different
-/// keys, and both commit. Together they can break a rule that each of them obeys; `keepsAKey` is such a rule.
+/// Snapshot isolation prevents lost updates, but it permits *write skew*: two transactions see the same store, write
+/// different keys, and both commit. Together they can violate a constraint that each preserves on its own, such as
+/// `keepsAKey`.
 ///
-/// No liveness is checked, because a transaction may stay open forever.
+/// Liveness is not checked, because a transaction may stay open forever.
 struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Specification {
   enum TxIds {}
   typealias TxId = ID<TxIds, transactions>
@@ -29,9 +31,9 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
   var notesMissed = true
   /// Whether a snapshot stays as it is when others commit.
   var keepsSnapshots = true
-  /// Whether only what was written is merged into the store, and not the whole snapshot.
+  /// Whether a commit merges only the written keys into the store, rather than the whole snapshot.
   var mergesOnlyWritten = true
-  /// Whether transactions obey a rule of their application: none removes the last key that it sees.
+  /// Whether transactions obey an application constraint: never remove the last key in the snapshot.
   var keepsAKey = false
 
   struct State: Variables {
@@ -124,7 +126,7 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
       }
     }
 
-    // A transaction reads what it has written itself, and otherwise the store as it was when it was opened.
+    // A transaction sees its own writes on top of the snapshot taken when it was opened.
     Step("a transaction begins with the store as it is") { before, after in
       after.tx.subtracting(before.tx).allSatisfy { t in after.snapshotStore[t] == before.store }
     }

@@ -1,34 +1,36 @@
 import DistCheck
 
-/// Split brain: after a partition there are two leaders, because the old one does not know that it was replaced.
-/// Quorums and epochs make it harmless for writes. Reads need a quorum as well, or a lease.
+/// Split brain: a partition can leave two leaders, because the old leader does not know that it has been replaced.
+/// Quorums and epochs keep writes safe. Reads need either a quorum or a lease.
 ///
-/// Leases are due to Gray and Cheriton (1989). This file follows their use for leaders in Burrows, "The Chubby Lock
+/// Leases are due to Gray and Cheriton (1989). We model leader leases as described in Burrows, "The Chubby Lock
 /// Service", 2006, and in chapter 6 of Ongaro, "Consensus: Bridging Theory and Practice", 2014.
 ///
-/// A leader is elected by a quorum of servers, in a new epoch. Its writes need a quorum too. Servers refuse a leader if
-/// they have voted in a newer epoch, which is called fencing. So an old leader cannot write any more.
+/// Each leader is elected in a new epoch by a quorum of servers, and also needs a quorum for every write. A server that
+/// has voted in a newer epoch rejects the old leader's requests. This is called fencing, and it prevents a deposed
+/// leader from writing.
 ///
-/// But it could still answer reads from its own copy of the data, which is old. One remedy is to ask a quorum before
-/// each answer. A lease saves these messages: a server that votes for a leader promises to vote for nobody else until
-/// the lease ends. Then the leader only has to look at its clock. As clocks differ, it stops a little before the end.
+/// A deposed leader could still serve stale reads from its local copy. One remedy is to contact a quorum before every
+/// read. A lease avoids these messages: by voting for a leader, a server promises not to vote for anyone else until the
+/// lease expires. The leader then only needs to check its clock. To allow for clock skew, it stops serving reads
+/// shortly before the lease expires.
 ///
 /// ``LeaseLock`` applies the same idea to clients that share storage.
 ///
-/// Assumptions: clocks differ by at most 1, unless one drifts. A server hears the answers of all that it reaches in one
-/// step. A write that does not reach a quorum is left out. Bounds: each server writes once, there are 3 epochs, and
-/// clocks stop at 4.
+/// Assumptions: clocks differ by at most 1 tick, unless one of them drifts. A server collects the replies from all
+/// reachable servers in a single step. Writes that fail to reach a quorum are not modelled. Bounds: each server writes
+/// once, there are 3 epochs, and clocks stop at 4.
 struct LeaderLease<let servers: Int>: Specification {
   enum Reads: Enumeration { case atOnce, underLease, byQuorum }
 
   var reads = Reads.underLease
   /// How many servers it takes to elect a leader, and to write.
   var quorumSize = servers / 2 + 1
-  /// Whether servers refuse the leader of an older epoch than their own.
+  /// Whether a server rejects a leader whose epoch is older than its own.
   var fenced = true
   /// How long a lease lasts.
   var term = 2
-  /// How long before the end of its lease a leader stops.
+  /// The safety margin: a leader stops serving reads this long before its lease expires.
   var margin = 1
   /// The servers that may stop forever. To the others, that is a partition that never heals.
   var failing = Server.Set()
@@ -42,7 +44,7 @@ struct LeaderLease<let servers: Int>: Specification {
     var clocks = Server.Clocks<4>()
     /// The newest epoch in which a server has voted.
     var epoch = Server.Map<Epoch>(0)
-    /// The server that it voted for in that epoch. A leader has voted for itself.
+    /// Each server's vote in its newest epoch. A leader has voted for itself.
     var leader = Server.Map<Server?>(nil)
     /// The time until which each server has promised not to vote for anyone else.
     var leaseEnd = Server.Map<Time>(0)

@@ -1,20 +1,21 @@
 import DistCheck
 
-/// A lock service that grants leases, and a file that clients change while they hold one. A lease alone does not
+/// A lock service that grants leases, and a file that clients modify while holding a lease. A lease alone does not
 /// protect the file from a client that pauses, or whose clock is wrong. Fencing tokens do.
 ///
 /// Leases are due to Gray and Cheriton (1989). This file follows Kleppmann, "How to do distributed locking", 2016.
 ///
-/// A lease is a lock that expires, so that a client that crashes does not keep it forever. A client reads the file,
-/// adds its own change, and writes the whole file back. Before each request it looks at its clock. As clocks differ, it
-/// stops a little before its lease ends. But if it pauses after it has looked at the clock, its write comes late.
+/// A lease is a lock that expires, so that a crashed client cannot hold it forever. A client reads the file, modifies
+/// it, and writes the whole file back. It checks its clock before each request, and stops shortly before the lease
+/// expires to allow for clock skew. If the client pauses just after this check, however, its write can arrive too late.
 ///
-/// A fencing token is a number that grows with each lease. The storage refuses a request if it has seen a newer token.
-/// It is not enough to fence writes: when the new holder has only read the file, the storage has not seen its token
-/// yet. So the storage accepts a late write of the old holder, and the new holder then overwrites that change.
+/// A fencing token is a number that increases with each lease. The storage service rejects a request if it has already
+/// seen a newer token. Fencing only the writes is not enough, because the storage service would not see the new
+/// holder's token when that client reads the file. It would accept a late write from the previous holder, which the new
+/// holder would then overwrite.
 ///
-/// Assumptions: the service and the storage do not fail, and answer at once. Bounds: each client changes the file once,
-/// and clocks stop at 5.
+/// Assumptions: the lock service and the storage service never fail, and respond immediately. Bounds: each client
+/// changes the file once, and clocks stop at 5.
 struct LeaseLock<let machines: Int>: Specification {
   enum Requests: Enumeration { case none, writes, all }
 
@@ -22,7 +23,7 @@ struct LeaseLock<let machines: Int>: Specification {
   var fenced = Requests.none
   /// How long a lease lasts.
   var term = 2
-  /// How long before the end of its lease a client stops. Clocks differ by 1, unless one drifts.
+  /// How long before its lease expires a client stops using it. The clock skew is 1 tick, unless a clock drifts.
   var margin = 1
   /// Whether client 1 stops forever as soon as it has a lease.
   var holderStops = false
@@ -49,7 +50,7 @@ struct LeaseLock<let machines: Int>: Specification {
     /// The token of a client's lease, and when it ends; 0 for none.
     var token = Machine.Map<Token>(0)
     var expiry = Machine.Map<Time>(0)
-    /// What a client has read, and not written back yet.
+    /// The copy of the file that each client has read but not yet written back.
     var copy = Machine.Map<Machine.Set?>(nil)
     /// The clients that have checked their clock, and then paused.
     var paused = Machine.Set()
@@ -104,7 +105,7 @@ struct LeaseLock<let machines: Int>: Specification {
       }
       s.release(c)
     }
-    // The client pauses after it has looked at its clock. Its write can come at any later time.
+    // The client pauses after checking its clock, so its write can arrive arbitrarily late.
     Action("Pause", for: Machine.self, fault: .pause) { s, c in
       s.copy[c] != nil && holds(s, c) && !s.paused.contains(c)
     } then: { s, c in
@@ -149,7 +150,7 @@ struct LeaseLock<let machines: Int>: Specification {
       .expects(.violates("no change is lost"))
     Model("a lease, a clock drifts", LeaseLock<3>()).faults([.drift: 1]).expects(.violates("no change is lost"))
     Model("a lease, a client pauses", LeaseLock<3>()).faults([.pause: 1]).expects(.violates("no change is lost"))
-    // The new holder has read without showing its token.
+    // The new holder has read the file without presenting its token.
     Model("writes are fenced, a client pauses", LeaseLock<3>(fenced: .writes)).faults([.pause: 1])
       .expects(.violates("no change is lost"))
     Model("all is fenced, clients pause and clocks drift", LeaseLock<3>(fenced: .all))

@@ -3,12 +3,12 @@ import DistCheck
 /// What linearizability allows, and what it forbids.
 ///
 /// Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990. Processes A, B and C
-/// share a queue, or a register. An operation takes some time, from its invocation to its response. The history is
-/// linearizable if each operation could have taken effect at one moment in that time, as if it had been alone.
+/// share a queue or a register. Each operation spans the interval from its invocation to its response. A history is
+/// linearizable if each operation appears to take effect atomically at some point in its interval.
 ///
-/// Each model plays one history, event by event. After each event the trace shows the outcomes that are possible by
-/// then: what the objects hold, and what the pending operations will return. When no outcome is left, the history is
-/// not linearizable.
+/// Each model replays one history, event by event. After each event, the trace shows the outcomes that are still
+/// possible. An outcome consists of the objects' contents and the results of the pending operations. If no outcome
+/// remains, the history is not linearizable.
 struct Linearizability: Specification {
   enum Process: Enumeration { case A, B, C }
   enum Item: Enumeration { case x, y, z }
@@ -78,23 +78,23 @@ struct Linearizability: Specification {
   func mayStop(_ s: State) -> Bool { s.time == events.count }
 
   static var models: Models {
-    // x and y are enqueued at the same time, so either can be the first to come out.
+    // x and y are enqueued concurrently, so either can be dequeued first.
     Model(
       "H1",
       Linearizability(events: [
         .A(.enqueue(.x)), .B(.enqueue(.y)), .B(.ok), .A(.ok), .B(.dequeue), .B(.item(.x)), .A(.dequeue), .A(.item(.y)),
         .A(.enqueue(.z)),
       ]))
-    // x was in the queue before anybody enqueued y, but y comes out first.
+    // x was enqueued before y, but y is dequeued first.
     Model(
       "H2",
       Linearizability(events: [
         .A(.enqueue(.x)), .A(.ok), .B(.enqueue(.y)), .A(.dequeue), .B(.ok), .A(.item(.y)),
       ])
     ).expects(.violates("linearizable"))
-    // x comes out before A's enqueue has returned: an operation that has not returned may already have taken effect.
+    // x is dequeued before A's enqueue has returned: a pending operation may already have taken effect.
     Model("H3", Linearizability(events: [.A(.enqueue(.x)), .B(.dequeue), .B(.item(.x))]))
-    // y was enqueued once, but comes out twice.
+    // y was enqueued once, but is dequeued twice.
     Model(
       "H4",
       Linearizability(events: [

@@ -1,20 +1,20 @@
 import DistCheck
 
-/// Clocks that count events instead of seconds. What can they tell about which event influenced which?
+/// Logical clocks count events instead of seconds. This specification shows what they reveal about causality.
 ///
 /// Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978. Fidge, "Timestamps in
 /// Message-Passing Systems That Preserve the Partial Ordering", 1988. Mattern, "Virtual Time and Global States of
 /// Distributed Systems", 1989.
 ///
-/// Event a happened before event b, written a → b, if there is a path from a to b along processes and messages. Only
-/// then can a have influenced b. Lamport's clock gives a the smaller number in that case. But a smaller number does not
-/// mean that a happened before b: the two may know nothing of each other. A vector clock has a number for each process,
-/// and tells the two cases apart.
+/// Event a happened before event b, written a → b, if a chain of local steps and messages leads from a to b. Only then
+/// can a have influenced b. Lamport clocks guarantee that if a → b, then a has the smaller timestamp. The converse does
+/// not hold, because the two events may be concurrent. A vector clock, which has one counter per process, can
+/// distinguish the two cases.
 ///
-/// At each event, a process can send a message to everybody. The others receive it later, in any order, or never. Only
-/// the number of events is bounded.
+/// At each event, a process may broadcast a message. Messages can be delayed, reordered or lost. Only the number of
+/// events is bounded.
 struct LogicalClocks<let processes: Int, let limit: Int>: Specification {
-  /// Whether a process sets its clocks forward when it receives a message that is ahead.
+  /// Whether a process advances its clocks when it receives a message with a later timestamp.
   var heedsTimestamps = true
 
   enum Processes {}
@@ -25,7 +25,7 @@ struct LogicalClocks<let processes: Int, let limit: Int>: Specification {
 
   struct Event {
     var process: Process
-    /// The event that sent the message which is received here, if any.
+    /// For a receive event, the corresponding send event.
     var received: Number?
     /// The process's Lamport clock after this event.
     var C: Time = 0

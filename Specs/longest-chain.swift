@@ -1,21 +1,22 @@
 import DistCheck
 
-/// Nakamoto's longest chain: each miner extends the longest valid chain that it knows, and leaves that chain when it
-/// hears of a longer one. So no block is ever final. A seller waits until enough blocks confirm a payment.
+/// Nakamoto's longest chain: each miner extends the longest valid chain that it knows of, and switches when it sees a
+/// longer one. Since no block is ever final, a seller waits until a payment has enough confirmations.
 ///
 /// Nakamoto, "Bitcoin: A Peer-to-Peer Electronic Cash System", 2008, section 5. Common prefix and chain growth are the
-/// usual names for what the chain guarantees; here they count blocks, and have no probabilities.
+/// standard names for the protocol's guarantees. We state them in terms of block counts rather than probabilities.
 ///
-/// Forks have two causes. An honest miner finds a block late, before it has heard of a longer chain. Or an attacker
-/// mines where he likes, and shows his blocks when and to whom he likes. All other blocks have different heights. So a
-/// payment with z confirmations stands as long as fewer than z blocks are late or the attacker's. The models set these
-/// numbers as fault budgets. ``DoubleSpend`` computes the odds that an attacker finds enough blocks.
+/// Forks have two causes. An honest miner may find a *late* block, one mined before news of a longer chain reaches it.
+/// Alternatively, an attacker may mine on top of any block, and reveal the results to any miner at any time. All other
+/// blocks have distinct heights, so a payment with z confirmations is safe as long as late blocks and attacker blocks
+/// together number fewer than z. The models limit both kinds with fault budgets. ``DoubleSpend`` computes the
+/// probability that an attacker finds enough blocks.
 ///
-/// Assumptions: all blocks take the same work, and a block arrives together with its ancestors. There is one coin. The
-/// attacker has broadcast a payment with it, and would like to spend it again. Each miner runs the wallet of a seller.
-/// Bounds: there are up to seven blocks.
+/// Assumptions: every block requires the same amount of work, and is delivered together with its ancestors. There is a
+/// single coin, which the attacker has spent in a broadcast payment and is trying to spend again. Each miner also runs
+/// a seller's wallet. Bounds: at most seven blocks.
 ///
-/// Liveness: miners go on mining, and the chain of an honest miner reaches all others, even if that miner stops.
+/// Liveness: miners keep mining, and an honest miner's chain reaches all other miners even if that miner stops.
 struct LongestChain<let miners: Int>: Specification {
   /// How many blocks a seller waits for, including the block with the payment.
   var confirmations = 2
@@ -88,7 +89,7 @@ struct LongestChain<let miners: Int>: Specification {
     } then: { s, i, j in
       adopt(&s, i, s.miner[j].tip)
     }
-    // An older block arrives, or the attacker shows one of his. Neither has to happen.
+    // An older block arrives, or the attacker reveals a block. Neither is guaranteed to happen.
     Action("ReceiveOther", for: Miner.self, Hash.self) { s, i, b in
       prefers(s, i, b)
     } then: { s, i, b in
@@ -153,7 +154,7 @@ struct LongestChain<let miners: Int>: Specification {
     Always("a confirmed payment is not spent again") { s in
       Miner.all.allSatisfy { i in !s.miner[i].hasDelivered || find(s, .doubleSpend, i) == nil }
     }
-    // A chain without its last z - 1 blocks is a part of every honest chain that is at least as long.
+    // A chain without its last z - 1 blocks is a prefix of every honest chain that is at least as long.
     Always("common prefix") { s in
       Miner.all.allSatisfy { i in
         Miner.all.allSatisfy { j in
@@ -214,7 +215,7 @@ struct LongestChain<let miners: Int>: Specification {
     Scenario("an orphaned payment is mined again", LongestChain<2>(confirmations: 3, blocks: 6)) {
       "Mine(m0)"
       "Stop(m1)"
-      // The attacker mines two empty blocks in secret, and then shows them.
+      // The attacker mines two empty blocks in secret, and then reveals them.
       "Attack(0, nil)"
       "Attack(2, nil)"
       "ReceiveOther(m0, 3)"

@@ -1,17 +1,17 @@
 import DistCheck
 
-/// Raft's leader election, as the log of etcd shows it.
+/// Raft's leader election, as it appears in etcd's logs.
 ///
-/// Time is divided into terms. A node that hears from no leader begins a new term, votes for itself, and asks the
-/// others for their votes. Each node votes for at most one candidate in a term. A candidate that has the votes of a
-/// majority becomes the leader. A node that hears of a later term adopts that term, and becomes a follower.
+/// Time is divided into terms. A node that does not hear from a leader starts a new term, votes for itself, and asks
+/// the others for their votes. Each node votes for at most one candidate in a term. A candidate that has the votes of a
+/// majority becomes the leader. A node that sees a later term adopts that term, and becomes a follower.
 ///
 /// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014.
 ///
-/// Assumptions: messages can be lost, delayed, duplicated and reordered. A node can crash at any time, and starts again
-/// with its term and its vote. The members of the cluster do not change.
+/// Assumptions: messages can be lost, delayed, duplicated and reordered. A node can crash at any time, and restarts
+/// with its term and vote intact. Cluster membership is fixed.
 ///
-/// The replicated log is left out. So a node may refuse any vote, and may vote for a candidate whose log is behind.
+/// The replicated log is not modelled, so a node may refuse any vote, or vote for a candidate whose log is behind.
 struct Election<let nodes: Int, let terms: Int>: Specification {
   enum Nodes {}
   typealias Node = ID<Nodes, nodes>
@@ -40,7 +40,7 @@ struct Election<let nodes: Int, let terms: Int>: Specification {
     var candidates = Node.Set()
     /// For each candidate, the nodes that have voted for it.
     var voters = Node.Map<Node.Set>([])
-    /// The nodes that have said that they lead.
+    /// The nodes that have announced themselves as leader.
     var leaders = Node.Set()
   }
 

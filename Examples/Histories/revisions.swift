@@ -1,7 +1,7 @@
 import DistCheck
 
-/// A key-value store like etcd's. Each change raises the store's revision, and each key remembers the revision of its last
-/// change. A transaction writes several keys, if other keys still have the revisions that it names.
+/// A key-value store like etcd's. Each change increases the store's revision, and each key remembers the revision of
+/// its last change. A transaction writes several keys, provided that other keys still have the expected revisions.
 ///
 ///     distcheck history revisions.ndjson --object revisions.swift
 ///

@@ -3,10 +3,10 @@ import DistCheck
 /// etcd 3.5: the index of an entry reaches the disk without the entry.
 /// Report: https://github.com/etcd-io/etcd/issues/13766
 ///
-/// One thread applies the entries of the log to an open transaction, under a lock. Another thread commits that
-/// transaction now and then, together with the index of the last applied entry. But the applier advances the index
-/// before it takes the lock. A commit in that gap stores the index without the data, and after a crash the member skips
-/// the entry.
+/// One thread applies log entries to an open transaction while holding a lock. Another thread periodically commits that
+/// transaction, together with the index of the last applied entry. The bug is that the applier advances the index
+/// before taking the lock. A commit in that window persists the index without the data, so the member skips the entry
+/// after a crash.
 ///
 /// A partial fix advances the index after the applier has released the lock. A commit and a crash in that gap make the
 /// member apply the entry twice. This variant exists only in the model, and was not shipped.

@@ -3,7 +3,7 @@ import DistCheck
 /// Docker: two requests to one daemon create two networks of the same name.
 /// Report: https://github.com/moby/moby/issues/20648
 ///
-/// The daemon creates a network only if its name is free. But two requests can both find the name free.
+/// The daemon creates a network only if its name is unused, but two concurrent requests can both pass this check.
 ///
 /// Our own partial fix checks again just before it adds the network, but both requests can pass that check too. The
 /// full fix locks the name before the check. It follows a proposal, not a shipped patch.

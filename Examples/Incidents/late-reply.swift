@@ -3,9 +3,9 @@ import DistCheck
 /// redis-py: the reply to a cancelled command goes to the next caller.
 /// Report: https://github.com/redis/redis-py/issues/2624
 ///
-/// Tasks take turns on one connection. Redis replies in order, and a reply does not say which command it belongs to.
-/// A task that is cancelled while it waits leaves the connection open. The next task then reads the reply that was
-/// meant for the cancelled one. In the model, a timeout cancels the task.
+/// Tasks share one connection. Redis replies in order, and a reply does not identify its command. A task that is
+/// cancelled while it waits leaves the connection open. The next task then reads the reply that was meant for the
+/// cancelled one. In the model, a timeout cancels the task.
 ///
 /// A partial fix, which was shipped, shields pipelines from cancellation. But it misses plain commands, so the bug was
 /// reported again: https://github.com/redis/redis-py/issues/2665

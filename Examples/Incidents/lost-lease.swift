@@ -3,9 +3,9 @@ import DistCheck
 /// etcd: Lock succeeds for a client whose lease has expired.
 /// Report: https://github.com/etcd-io/etcd/issues/11456
 ///
-/// A client creates a key that lives as long as its lease, and has the lock once all older keys are gone. It then
-/// reads a value from a store and writes it back, increased by one. But the wait does not watch the client's own key.
-/// If the lease expires meanwhile, Lock still succeeds. The next client gets the lock too, and an update is lost.
+/// A client creates a key attached to its lease, and acquires the lock once all older keys are gone. It then reads a
+/// value from a store, increments it and writes it back. However, the client does not watch its own key while waiting,
+/// so Lock succeeds even if the lease has expired. The next client also acquires the lock, and an update is lost.
 ///
 /// A partial fix, which was shipped, checks the key after the wait. But the lease can expire right after that check, as
 /// the report warns. The full fix is our own, since no patch to the lock can close that gap. Each request carries the

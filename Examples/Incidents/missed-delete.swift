@@ -3,9 +3,9 @@ import DistCheck
 /// Kubernetes' client-go: a controller never hears that a pod is gone.
 /// Report: https://github.com/kubernetes/kubernetes/issues/115658
 ///
-/// An informer queues the events of its watch, and the controller applies them to its index. If the watch breaks, the
-/// informer lists again, and queues a deletion for each pod of the index that the list lacks. But a pod whose creation
-/// still waits in the queue is not in the index yet. It gets no deletion, enters the index, and stays there.
+/// An informer queues watch events, and the controller applies them to its index. If the watch breaks, the informer
+/// relists and queues a deletion for each indexed pod that is missing from the list. However, a pod whose creation
+/// event is still queued is not yet in the index. No deletion is queued for it, so it enters the index and stays.
 ///
 /// Our own partial fix looks for missing pods in the queue instead, and so overlooks those in the index.
 /// The fix, which was shipped, looks in both. https://github.com/kubernetes/kubernetes/pull/115620

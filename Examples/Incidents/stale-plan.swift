@@ -3,15 +3,15 @@ import DistCheck
 /// Amazon DynamoDB, October 2025: an old DNS plan replaces a newer one, and is deleted while it is in use.
 /// Report: https://aws.amazon.com/message/101925/
 ///
-/// A planner makes DNS plans. Several enactors each take the latest plan, check once that it is newer than the applied
-/// one, and write it to each endpoint in Route 53. Then they delete old plans. A slow enactor can write its plan long
-/// after its check, over a newer one. The clean-up of a fast enactor deletes that plan, and the endpoint has no address.
+/// A planner generates DNS plans. Each of several enactors takes the latest plan, checks once that it is newer than the
+/// applied plan, writes it to every endpoint in Route 53, and deletes old plans. A slow enactor can overwrite a newer
+/// plan long after its check. A fast enactor then deletes the stale plan, leaving the endpoint with no address.
 ///
-/// Both fixes are our own. A partial fix checks before each write, but an enactor can stall there too. The fix also
-/// makes the write depend on the version that the check saw, and checks again if the write is refused.
+/// Both fixes are our own. A partial fix checks before each write, but an enactor can stall there too. The full fix
+/// also makes the write conditional on the version that the check saw, and checks again if the write is refused.
 ///
-/// The model has two enactors instead of three, and each runs once. Its clean-up deletes all older plans, where the real
-/// one deleted only much older plans. We also chose to let the check read the first endpoint.
+/// The model has two enactors instead of three, and each runs once. Its clean-up deletes all older plans, whereas the
+/// real one deleted only much older plans. We also chose to let the check read the first endpoint.
 struct StalePlan: Specification {
   enum Enactors {}
   typealias Enactor = ID<Enactors, 2>

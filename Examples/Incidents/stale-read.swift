@@ -4,13 +4,13 @@ import DistCheck
 /// Report: https://github.com/kubernetes/kubernetes/issues/59848
 ///
 /// A controller deletes a pod, waits until its kubelet has stopped it, and creates it again on another node. Kubelets
-/// list the pods through any API server, which answers from a cache. If that cache is behind, the first kubelet sees
-/// the old pod again and starts it. Two nodes then run a pod of the same name.
+/// list the pods through any API server, which answers from a cache. If that cache is stale, the first kubelet sees the
+/// old pod again and starts it. Two nodes then run a pod with the same name.
 ///
-/// A partial fix, which was shipped, asks for nothing older than the last version seen. But a kubelet forgets that
+/// A partial fix, which was shipped, requests data at least as new as the last version seen. But a kubelet forgets that
 /// version when it restarts. https://github.com/kubernetes/kubernetes/pull/83520
 ///
-/// The fix also takes the first list only from a cache that is current. This fix is our own: it follows a design
+/// The full fix also requires the first list to come from an up-to-date cache. This fix is our own: it follows a design
 /// proposal, not a shipped patch. https://github.com/kubernetes/enhancements/pull/1404
 struct StaleRead: Specification {
   enum APIServers: NamedKind { static var name: String { "api" } }

@@ -4,11 +4,11 @@ import DistCheck
 /// Report: https://github.com/apache/iceberg/issues/11866
 ///
 /// A table is a pointer to a metadata file. A writer writes a new file, and asks the catalog to swap the pointer by
-/// compare-and-set. It sends that request again after a timeout, and removes its file if the swap was refused. But the
+/// compare-and-set. It retries the request after a timeout, and removes its file if the swap was refused. But the
 /// catalog may refuse the second request because the first one has succeeded.
 ///
-/// A partial fix looks into the table's history before it removes the file, also after the last timeout. But a request
-/// can still be in flight then. The fix keeps the file whenever the outcome is unknown.
+/// A partial fix checks the table's history before removing the file, even after the final timeout, but a request may
+/// still be in flight at that point. The full fix keeps the file whenever the outcome is unknown.
 struct TableCommit<let writers: Int>: Specification {
   typealias Writer = ID<Writers, writers>
   enum Policy { case trustRefusal, verifyAlways, verifyRefusalOnly }

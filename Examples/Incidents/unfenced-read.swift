@@ -3,16 +3,16 @@ import DistCheck
 /// Apache BookKeeper: recovery closes a ledger without an entry that its writer acknowledges.
 /// Report: https://github.com/apache/bookkeeper/issues/2614
 ///
-/// A writer sends an entry to three storage nodes, the bookies, and acknowledges it once two have it. To take the ledger
-/// over, another client fences two bookies, so that they refuse the writer. It then reads the entry, and closes the
-/// ledger as empty if two bookies lack it. But one of these two can be the unfenced bookie, which takes the entry later.
-/// The reporter found this with a TLA+ specification.
+/// A writer sends an entry to three storage nodes, the bookies, and acknowledges it once two have it. To take over the
+/// ledger, another client fences two bookies, so that they refuse the writer. It then reads the entry, and closes the
+/// ledger as empty if two bookies lack it. But one of these two can be the unfenced bookie, which accepts the entry
+/// later. The reporter found this with a TLA+ specification.
 ///
 /// Our own partial fix waits until all bookies are fenced. One lost request then stops the recovery.
 /// The fix, which was shipped, also fences on each recovery read. https://github.com/apache/bookkeeper/pull/2616
 ///
-/// The model has one entry, and loses only fencing messages. It leaves out retries, the metadata in ZooKeeper, and the
-/// rest of a recovery that finds the entry.
+/// The model has one entry, and loses only fencing messages. It omits retries, the metadata in ZooKeeper, and the
+/// recovery steps that follow if the entry is found.
 struct UnfencedRead: Specification {
   enum Bookies {}
   typealias Bookie = ID<Bookies, 3>

@@ -2,8 +2,8 @@ import DistCheck
 
 /// The ABD register (Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems", 1995).
 ///
-/// One writer numbers its writes, so a label stands for its value. A read takes the greatest label of a majority, and writes it
-/// back. Without that second round, a later read can return an older value. Any minority of the replicas can crash.
+/// The single writer numbers its writes, so a label also represents the value. A read queries a majority and writes
+/// back the greatest label; otherwise a later read could return an older value. Any minority of replicas can crash.
 struct ABD<let readers: Int>: Specification {
   typealias Replica = ID<Replicas, 3>
   typealias Reader = ID<Readers, readers>

@@ -2,7 +2,7 @@ import DistCheck
 
 /// Raft's election (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014, section 5.2).
 ///
-/// There are no logs, and no heartbeats. A server that forgets its vote in a crash can help two candidates of one term win.
+/// Logs and heartbeats are omitted. A server that forgets its vote in a crash can help elect two leaders in one term.
 struct RaftElection: Specification {
   typealias Server = ID<Servers, 3>
   var terms = 1, storesVote = true

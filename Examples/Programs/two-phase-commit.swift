@@ -2,8 +2,8 @@ import DistCheck
 
 /// Two-phase commit (Gray, "Notes on Data Base Operating Systems", 1978).
 ///
-/// The coordinator can crash at any line. After a restart it sends the decision in its log, or asks again if there is none.
-/// Without that log, a timeout in the second round aborts what one participant has committed.
+/// The coordinator can crash at any line. On restart, it resends its logged decision, or repeats the vote if it has
+/// none. Without the log, a timeout in the second vote can abort a transaction that one participant has committed.
 struct TwoPhaseCommit: Specification {
   typealias Participant = ID<Participants, 2>
   var logs = true

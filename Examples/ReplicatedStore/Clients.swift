@@ -32,7 +32,7 @@ private struct Client {
 
   init(node: Node) { self.node = node }
 
-  /// Sends a version to all replicas, and again to those that are silent, until a majority has answered.
+  /// Sends a version to all replicas, and retries those that have not replied until a majority has answered.
   mutating func send(_ version: Version, _ hear: (Message) throws -> Void = { _ in }) throws {
     request += 1
     var silent = Set(Node.replicas)

@@ -2,16 +2,16 @@ import DistCheck
 
 /// A value that is replicated so that it survives the crash of some replicas. One client writes it, and others read it.
 ///
-/// A write sends a new version to all replicas, and ends when a majority has stored it. A read asks all replicas, and takes
-/// the newest version that a majority answers with. It ends when a majority has stored that version, too: otherwise the next
-/// read could find an older one.
+/// A write sends a new version to all replicas, and completes once a majority has stored it. A read queries all
+/// replicas and picks the newest version among the replies of a majority. It completes only once a majority has stored
+/// that version, since otherwise a later read could return an older one.
 ///
 /// Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems", Journal of the ACM 42, 1995.
 ///
-/// Assumptions: messages can be lost, delayed, duplicated and reordered. A replica can crash at any time, and starts
-/// again with what it has saved. Clients do not crash. A version number stands for the value written with it.
+/// Assumptions: messages can be lost, delayed, duplicated and reordered. A replica can crash at any time, and restarts
+/// from its saved state. Clients do not crash. A version number represents the value written with it.
 ///
-/// Liveness is not checked: a write or a read may go on forever.
+/// Liveness is not checked: a write or a read may never complete.
 struct ReplicatedStore<let replicas: Int, let readers: Int, let versions: Int>: Specification {
   enum Replicas {}
   typealias Replica = ID<Replicas, replicas>
@@ -21,9 +21,9 @@ struct ReplicatedStore<let replicas: Int, let readers: Int, let versions: Int>: 
 
   /// How many replicas have to answer a client.
   var quorum = replicas / 2 + 1
-  /// Whether a replica saves a version before it answers that it has stored it.
+  /// Whether a replica saves a version before acknowledging it.
   var savesFirst = true
-  /// Whether a read stores what it returns.
+  /// Whether a read writes back the version that it returns.
   var readsStore = true
 
   struct State: BitwiseCopyable {

@@ -3,12 +3,12 @@ import DistCheck
 /// How Redis Sentinel elects the one sentinel that may replace a failed master.
 ///
 /// A sentinel that wants to fail over begins a new epoch, and asks the others for their votes. Each sentinel votes at
-/// most once in an epoch. A candidate that hears of the votes of a majority leads the failover.
+/// most once in an epoch. A candidate that receives votes from a majority leads the failover.
 ///
-/// It follows the events in the log of Redis 7.0.
+/// The specification follows the events that Redis 7.0 logs.
 ///
 /// Assumptions: messages can be lost, delayed, duplicated and reordered. There is one master, the set of sentinels does
-/// not change, and a sentinel never forgets its epoch or its vote. Failure detection and failover are left out.
+/// not change, and a sentinel never forgets its epoch or its vote. Failure detection and failover are not modelled.
 struct FailoverElection<let sentinels: Int, let epochs: Int>: Specification {
   enum Sentinels {}
   typealias Sentinel = ID<Sentinels, sentinels>

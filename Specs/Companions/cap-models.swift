@@ -13,7 +13,7 @@ extension ReplicatedRegister {
       .checking("consistent", "available once the partition heals")
       .expects(.holds, distinctStates: 5_158, generatedStates: 29_289, depth: 18)
 
-    // Timeouts in an asynchronous network: a reply that is only slow does as much harm as a lost one.
+    // Timeouts in an asynchronous network: a slow reply does as much harm as a lost one.
     Model("availability, no partition", ReplicatedRegister<2>(canPartition: false, timesOut: true))
       .expects(.violates("consistent"))
     Model("availability, partition", ReplicatedRegister<2>(timesOut: true)).expects(.violates("consistent"))

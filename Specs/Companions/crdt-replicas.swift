@@ -18,7 +18,7 @@ protocol ReplicatedType: Specification where State: ReplicatedState {
 /// The parts of a state that the shared properties read.
 protocol ReplicatedState {
   associatedtype Replica: Finite
-  /// Updates are numbered in the order in which they happen, at whatever replica.
+  /// Updates are numbered globally, in the order in which they happen.
   associatedtype Update: Finite
   /// The data that a replica stores.
   associatedtype Payload
@@ -70,7 +70,7 @@ enum SetOperation: BitwiseCopyable, Equatable {
 }
 
 extension UpdateHistory where Operation == SetOperation {
-  /// The specification of an observed-remove set: it has an element if there is an add that no remove had seen.
+  /// The specification of an observed-remove set: an element is present if it has an add that no remove has observed.
   func elements(of seen: Updates) -> Subset<SetElement> {
     Subset { e in
       seen.contains { add in

@@ -14,7 +14,7 @@ extension FLP {
         "agreement", "validity", "all follow the first", "a decision stays possible", "one value is proposed in a round"
       )
 
-    // A protocol that waits for all does not survive a crash. One that always decides in time gives up agreement.
+    // Waiting for every process cannot tolerate a crash, and always deciding on time sacrifices agreement.
     Model("waiting for a crashed process", FLP<3>(waitsForAll: true)).expects(.deadlocks)
     Model("deciding after one round", FLP<3>(isHasty: true)).refutes("agreement")
 

@@ -7,9 +7,9 @@ import DistCheck
 /// `{…, "event": {"name": "Ready", "nid": "1", "state": {"term": 1, "vote": "0", "commit": 5}, "role": "StateFollower", "log": 5, "conf": [["1", "2", "3"], []]}}`.
 /// Each line corresponds to one step, and the lines are in order.
 ///
-/// The log was made for a specification in TLA+, Traceetcdraft.tla, which reads the same fields. Every server starts within
-/// the log, with nothing stored: it bootstraps with its peers in ascending order, or it joins later. ``EtcdRaft`` has no
-/// restarts, snapshots or learners, so a log with one of these does not fit.
+/// The log format was designed for the TLA+ specification Traceetcdraft.tla, which reads the same fields. The log must
+/// show every server starting with empty storage, either by bootstrapping with its peers in ascending order or by
+/// joining later. ``EtcdRaft`` does not model restarts, snapshots or learners, so a log that contains them is rejected.
 ///
 /// Sizes and initial voters come from the log.
 struct EtcdRaftLog<
@@ -22,8 +22,8 @@ struct EtcdRaftLog<
 
   static func sizes(_ log: LogPreview) throws -> [Int] {
     let survey = try EtcdLogSurvey(log)
-    // A wrong line can stand for one entry or message more than it shows, and must be rejected without overflowing anything.
-    // Sizes are rounded up so that similar logs share a compiled program.
+    // An invalid line can imply one more entry or message than it shows, and must be rejected without overflowing
+    // anything. Sizes are rounded up so that similar logs share a compiled program.
     func room(_ most: Int, step: Int) -> Int { (most / step + 1) * step }
     let entries = room(survey.entries, step: 8)
     return [
@@ -322,7 +322,7 @@ struct EtcdLogSurvey {
   /// The highest term. Only an election begins a term after the first.
   var terms: Int { 1 + elections }
 
-  /// The length of the longest log. No log is longer than all entries that were ever made, whatever a line claims.
+  /// The length of the longest log, capped at the total number of entries created in case a line is wrong.
   var entries: Int { min(max(longestLog, servers.count), founders.count + changes + commands) }
 
   /// The maximum number of runs in a log. Only a configuration change or a new term starts a run.
@@ -338,7 +338,7 @@ struct EtcdLogSurvey {
     return Array((ranked + unnamed).prefix(max(count, 0)))
   }
 
-  /// The servers, in the order in which etcd goes through them.
+  /// The servers, in etcd's iteration order.
   var servers: [String] { names.union(founders).sorted(by: Self.precedes) }
 
   private static func precedes(_ left: String, _ right: String) -> Bool { (left.count, left) < (right.count, right) }

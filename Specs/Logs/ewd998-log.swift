@@ -2,9 +2,10 @@ import DistCheck
 
 /// Maps the logs of the Java program in `specifications/ewd998` of tlaplus/Examples to ``SafraTermination``.
 ///
-/// The first line has the number of nodes: `{"N": 5}`. In each other line a node sends a packet (`>`), receives one (`<`)
-/// or becomes passive (`d`): `{"event": ">", "node": 1, "pkt": {"snd": 1, "rcv": 0, "msg": {"type": "pl"}, "vc": {"1": 1}}}`.
-/// A packet holds a message (`pl`), the token (`tok`) or the result (`trm`). Only the vector clocks order the lines.
+/// The first line gives the number of nodes: `{"N": 5}`. In every subsequent line, a node sends a packet (`>`),
+/// receives one (`<`) or becomes passive (`d`):
+/// `{"event": ">", "node": 1, "pkt": {"snd": 1, "rcv": 0, "msg": {"type": "pl"}, "vc": {"1": 1}}}`. A packet holds a
+/// message (`pl`), the token (`tok`) or the result (`trm`). Only the vector clocks order the lines.
 struct SafraLog<let nodes: Int>: LogMapping {
   typealias Spec = SafraTermination<nodes>
   typealias Node = Spec.Node

@@ -1,13 +1,14 @@
 import DistCheck
 
-/// Termination detection on a ring, where messages take time: a token adds up how many messages are in transit.
+/// Termination detection on a ring with asynchronous messages. A circulating token counts the messages in transit.
 ///
-/// Safra's algorithm, from Dijkstra's note "Shmuel Safra's version of termination detection" (1987, EWD 998). Each node
-/// counts the messages that it has sent, less those that it has received. The token reads these counters at different
-/// times, so their sum can mislead. A node that receives a message therefore turns black, which spoils the probe.
+/// This is Safra's algorithm, from Dijkstra's note "Shmuel Safra's version of termination detection" (1987, EWD 998).
+/// Each node keeps a counter of messages sent minus messages received. Because the token reads the counters at
+/// different times, their sum can be misleading. A node therefore turns black when it receives a message, which
+/// invalidates the current probe.
 ///
-/// In addition to the steps in Dijkstra's note, node 0 announces the result, and the nodes stop. ``SafraLog`` maps the
-/// logs of a program.
+/// We extend Dijkstra's note with steps in which node 0 announces the result and the nodes shut down. ``SafraLog`` maps
+/// the logs of an implementation to this specification.
 ///
 /// Assumptions: neither messages nor the token are lost. A state constraint bounds the counters and the messages in
 /// transit.
@@ -17,7 +18,7 @@ struct SafraTermination<let nodes: Int>: Specification {
 
   /// The bound of the state constraint.
   var limit = 2
-  /// Whether all nodes are active at first. Otherwise any set of them is.
+  /// Whether all nodes are initially active. Otherwise any subset of them may be active.
   var allBeginActive = false
   /// Whether a node that receives a message turns black.
   var blackens = true
@@ -150,7 +151,7 @@ struct SafraTermination<let nodes: Int>: Specification {
       "ForwardToken(n3)"
       Check("its receipt spoils the probe") { s in s.token.count == 0 && s.token.colour == .black }
     }
-    // A node wakes behind the token and sends a message. The token counts its receipt, but not that it was sent.
+    // A node that the token has passed wakes up and sends a message. The token counts the receive but not the send.
     Model("never black", SafraTermination<3>(blackens: false)).refutes("what is detected has terminated")
     // The token overtakes a message.
     Model("colours alone", SafraTermination<2>(counts: false)).refutes("what is detected has terminated")

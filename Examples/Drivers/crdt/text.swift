@@ -23,7 +23,7 @@ struct SharedText<let replicas: Int>: Specification {
     var replica = Replica.Map<Copy>(Copy())
     var edit = Edit.Map<Change>(Change())
 
-    /// Whether an edit has overtaken one that it follows. A replica may hold such an edit back.
+    /// Whether an edit has overtaken one that it depends on. A replica may hold such an edit back.
     func hasGap(_ copy: Copy) -> Bool { copy.received.contains { !edit[$0].follows.isSubset(of: copy.received) } }
     func isDeleted(_ character: Edit, in copy: Copy) -> Bool {
       copy.received.contains { edit[$0].deletes == character }

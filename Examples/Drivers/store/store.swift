@@ -3,10 +3,10 @@ import DistCheck
 /// A counter on a primary and a backup: the specification of store.py.
 ///
 /// The primary logs each write, copies it to the backup, and applies it when the backup has acknowledged it. A client
-/// repeats its write until the primary says that it is applied. The backup may take over at any time, in a new epoch.
+/// retries its write until the primary confirms it. The backup may take over at any time, in a new epoch.
 ///
 /// Assumptions: at most one message is in flight to each node, and a newer one replaces it. A node that crashes
-/// restarts at once, with its epoch and its log.
+/// restarts immediately, with its epoch and log intact.
 struct PrimaryBackup<let clients: Int, let capacity: Int>: Specification {
   typealias Client = ID<Clients, clients>
   typealias Node = ID<Nodes, 2>

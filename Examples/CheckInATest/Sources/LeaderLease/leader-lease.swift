@@ -2,9 +2,9 @@ import DistCheck
 
 /// Leader election with leases: a node believes that it is the leader while it holds an unexpired lease.
 ///
-/// Gray, Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency", 1989.
-/// The store grants a lease when the last one has expired by its own clock. Clocks drift apart by at most `drift` ticks;
-/// the protocol is safe only if a holder stops at least `drift` ticks early.
+/// Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency", 1989. The
+/// store grants a lease once the previous one has expired by its own clock. Clocks drift apart by at most `drift`
+/// ticks; the protocol is safe only if a holder stops at least `drift` ticks early.
 struct LeaderLease<let nodes: Int>: Specification {
   /// How far a node's clock can be behind the store's.
   var drift = 1
