@@ -1,23 +1,23 @@
 import DistCheck
 
-/// Virtual synchrony: processes that go together from one view of their group to the next have delivered the same
-/// messages. So a failure looks to all of them as if it had come at the same moment, between two messages.
+/// Virtual synchrony: processes that move together from one group view to the next have delivered the same set of
+/// messages. As a result, they all observe a failure at the same logical point between two messages.
 ///
-/// The model of Birman and Joseph (1987). The flush follows the description of the layer MBRSHIP of Horus, at
-/// http://www.cs.cornell.edu/Info/People/rvr/papers/arch/node7.html.
+/// The model is due to Birman and Joseph (1987). The flush protocol follows the description of Horus's MBRSHIP
+/// layer at http://www.cs.cornell.edu/Info/People/rvr/papers/arch/node7.html.
 ///
-/// A process that fails while it sends a message may have reached only some of the others. So before the others change
-/// the view, they flush:
-/// 1. The coordinator proposes a view without the processes that have failed.
-/// 2. The members of that view stop, and send the coordinator the messages that they have.
-/// 3. When the coordinator has heard from all of them, it sends the new view, with all messages that any of them has.
+/// If a process fails while sending a message, only part of the group may receive it. The survivors therefore run a
+/// flush protocol before they change views:
+/// 1. The coordinator proposes a view that excludes the failed processes.
+/// 2. The members of that view pause, and send the coordinator all the messages that they hold.
+/// 3. Once every member has replied, the coordinator announces the new view, along with the union of those messages.
 ///
-/// If somebody fails meanwhile, there is a new proposal. Then a process can skip a view that others were in.
+/// A failure during the flush triggers a new proposal, so a process may skip a view that others have installed.
 ///
-/// Assumptions: every failure is eventually detected, and no live process is mistaken for a failed one. Processes do
-/// not return. Each sends one message at most, in the first view.
+/// Assumptions: every failure is eventually detected, and no live process is mistaken for a failed one. Failed
+/// processes never recover. Each process sends at most one message, and only in the first view.
 struct VirtualSynchrony<let processes: Int>: Specification {
-  /// Whether the members flush. Otherwise they take the new view as soon as they hear of it.
+  /// Whether the members flush. Otherwise they install the new view as soon as they learn of it.
   var flushes = true
   /// Whether members neither send nor deliver anything between the flush and the new view.
   var stops = true
@@ -27,15 +27,15 @@ struct VirtualSynchrony<let processes: Int>: Specification {
 
   enum Processes {}
   typealias Process = ID<Processes, processes>
-  /// A message is named after its sender.
+  /// A message is identified by its sender.
   typealias Messages = Process.Set
 
   struct State: Variables {
-    /// The members of the group, as each process knows them.
+    /// Each process's view of the group membership.
     var view = Process.Map<Process.Set>(.all)
     var sent = Messages()
     var delivered = Process.Map<Messages>([])
-    /// The processes that have stopped, until they have the new view.
+    /// The processes that are paused while they wait for the new view.
     var stopped = Process.Set()
     var failed = Process.Set()
 
@@ -71,7 +71,7 @@ struct VirtualSynchrony<let processes: Int>: Specification {
       s.failed.insert(p)
     }
 
-    // The coordinator leaves out all that have failed. If it has failed itself, the next process takes its place.
+    // The coordinator excludes all failed processes. If the coordinator itself has failed, the next process takes over.
     Action("Propose", fairness: .weak) { s in
       !s.proposal.isDisjoint(with: s.failed) && s.failed != .all
     } then: { s in

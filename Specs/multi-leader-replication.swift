@@ -2,26 +2,26 @@ import DistCheck
 
 /// How multi-leader replication handles concurrent writes.
 ///
-/// Each data centre has a leader, which accepts writes at once and sends them to the other leaders later. So two
-/// clients can write to two leaders without knowing of each other. When a write arrives, a leader decides what it
-/// keeps:
+/// Each data centre has its own leader, which accepts writes immediately and replicates them to the other leaders
+/// asynchronously. Two clients can therefore write to different leaders without seeing each other's changes. When a
+/// write arrives, the leader must decide which values to keep:
 ///
 /// | a leader keeps               | leaders agree | later writes win    | no write is lost |
 /// |------------------------------|---------------|---------------------|------------------|
-/// | what arrived last            | no            | no                  | no               |
+/// | the last write to arrive     | no            | no                  | no               |
 /// | the highest timestamp        | yes           | if clocks are right | no               |
-/// | all that nobody has replaced | yes           | yes                 | yes              |
+/// | all values not yet replaced  | yes           | yes                 | yes              |
 ///
-/// The second row is called last writer wins. It is due to Johnson and Thomas (1975), as described in Shapiro et al.,
-/// "A Comprehensive Study of Convergent and Commutative Replicated Data Types", 2011. All leaders have to break a tie
-/// between timestamps in the same way. Here the greater value wins.
+/// The second policy is known as last writer wins. It is due to Johnson and Thomas (1975), as described in Shapiro et
+/// al., "A Comprehensive Study of Convergent and Commutative Replicated Data Types", 2011. All leaders must break
+/// timestamp ties in the same way; here, the larger value wins.
 ///
-/// In the third row, values that were written concurrently are a conflict. A leader keeps all of them, until a client
-/// reads them and replaces them with a single one. Version vectors show which writes are concurrent. They are due to
+/// The third policy treats concurrent writes as a conflict. The leader keeps all the conflicting values until a client
+/// reads them and writes back a single value. Concurrent writes are detected with version vectors, which are due to
 /// Parker et al. (1983), as described in Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6.
 ///
-/// Assumptions: a client reads what a leader keeps and writes to it in one step. Messages are slow and reordered, but
-/// they are not lost. The number of writes is bounded.
+/// Assumptions: a client reads from a leader and writes to it in one atomic step. Messages may be delayed and
+/// reordered, but are never lost. The number of writes is bounded.
 struct MultiLeaderReplication<let leaders: Int>: Specification {
   enum Rule: Enumeration { case lastArrival, highestTimestamp, versionVectors }
 
@@ -32,7 +32,7 @@ struct MultiLeaderReplication<let leaders: Int>: Specification {
   var survivors: Subset<Leader>? = nil
 
   typealias Leader = ID<Leaders, leaders>
-  /// The writes in the order in which they happen. Each has its own value, which has the same name.
+  /// Writes are numbered in order. Each one writes a distinct value, identified by the same number.
   enum Write: Enumeration { case a, b, c }
   typealias Writes = Subset<Write>
 

@@ -1,26 +1,29 @@
 import DistCheck
 
-/// Maekawa's algorithm: a node needs the permission of its quorum to enter the critical section, not that of everybody.
+/// Maekawa's algorithm: to enter the critical section, a node needs permission only from its quorum, not from
+/// all nodes.
 ///
-/// Maekawa's algorithm (1985), as described in Wikipedia, which says grant for `locked` and yield for `relinquish`.
+/// This follows Wikipedia's description of the 1985 algorithm, where `locked` is called "grant" and `relinquish` is
+/// called "yield".
 ///
-/// A member of a quorum locks itself for one request at a time. Any two quorums intersect, so only one node at a time
-/// has its whole quorum. Quorums of about √N nodes are enough for that. But three nodes can each lock a part of what
-/// the others need. So when an earlier request arrives, the member inquires whether the node that it is locked for will
-/// succeed. A node that knows that it has failed elsewhere relinquishes the member.
+/// Each quorum member is locked for at most one request at a time. Because any two quorums intersect, only one node
+/// at a time can lock its entire quorum. Quorums of about √N nodes are sufficient. However, three nodes can
+/// deadlock if each locks members that the others need. So when a locked member receives an earlier request, it
+/// sends an inquiry to the node that holds its lock. If that node knows that it has failed to lock another member,
+/// it relinquishes the lock.
 ///
-/// With these rules alone, the algorithm can still deadlock. A waiting request can be overtaken by one that is earlier
-/// still, and its node does not hear that it has failed. So it keeps the members that it has. This file adds a rule to
-/// those in Wikipedia: the member tells the node of an overtaken request that it has failed.
+/// These rules alone do not prevent deadlock. If a waiting request is overtaken by an even earlier one, the requester
+/// is never told that it has failed, so it holds on to its locks. This specification adds one rule to Wikipedia's
+/// version: when a request is overtaken, the member tells the requester that it has failed.
 ///
-/// Assumptions: messages from one node to another arrive in order, and nodes do not fail. Only sequence numbers are
-/// bounded: a run ends when they are used up.
+/// Assumptions: channels are FIFO, and nodes do not fail. Only sequence numbers are bounded, and a run ends when they
+/// are exhausted.
 struct Maekawa<let nodes: Int>: Specification {
   /// The quorum of each node. A node is a member of its own quorum, and sends messages to itself.
   var quorum = Node.Map<Node.Set> { i in [i, i.next] }
   /// Whether a member inquires when an earlier request arrives.
   var inquires = true
-  /// Whether a node hears that its request was overtaken while it waited.
+  /// Whether a node is notified when its waiting request is overtaken.
   var reportsOvertaking = true
   var lastNumber = 2
 
@@ -39,7 +42,7 @@ struct Maekawa<let nodes: Int>: Specification {
     var locked = Node.Map<Node.Set>([])
     /// The members that prefer an earlier request.
     var failed = Node.Map<Node.Set>([])
-    /// The members whose inquiry has no answer yet.
+    /// The members whose inquiries have not been answered yet.
     var inquiring = Node.Map<Node.Set>([])
     var inside = Node.Set()
 
@@ -66,7 +69,7 @@ struct Maekawa<let nodes: Int>: Specification {
       if let i = lockedFor[m] { network.send(.locked, from: m, to: i) }
     }
 
-    /// If node i knows that it cannot enter now, it gives up the members that inquire.
+    /// If node i knows that it cannot enter yet, it relinquishes every member that has sent an inquiry.
     mutating func relinquish(_ i: Node) {
       if failed[i].isEmpty { return }
       for m in inquiring[i] { network.send(.relinquish, from: i, to: m) }
@@ -154,7 +157,7 @@ struct Maekawa<let nodes: Int>: Specification {
         }
       }
     }
-    // This keeps a node from being overtaken forever, which a search with few numbers cannot show directly.
+    // This prevents starvation, which cannot be checked directly with so few sequence numbers.
     Step("a new request comes after those that its node has received") { before, after in
       after.requesting.subtracting(before.requesting).allSatisfy { i in after.highest[i] > before.requests[i].max }
     }

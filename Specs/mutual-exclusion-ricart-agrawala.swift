@@ -1,18 +1,17 @@
 import DistCheck
 
-/// The algorithm of Ricart and Agrawala: mutual exclusion with two messages for each other node. ``LamportMutex`` needs
-/// three.
+/// The Ricart–Agrawala algorithm: mutual exclusion with two messages per peer, where ``LamportMutex`` needs three.
 ///
-/// The algorithm of 1981, as described in Spronck, "Verifying the Ricart-Agrawala Algorithm with mCRL2". Spronck shows
-/// that the original's threads can deadlock. Here a node handles a request in a single step.
+/// This follows the description of the 1981 algorithm in Spronck, "Verifying the Ricart-Agrawala Algorithm with mCRL2".
+/// Spronck shows that the threads in the original version can deadlock. Here, a node handles each request atomically.
 ///
-/// A node asks all others for permission, and enters the critical section when everybody has replied. A node that is in
-/// the critical section, or has an earlier request, replies only after it leaves. So one message is both
-/// acknowledgement and release. Sequence numbers say which request is earlier. Where they are equal, the node ID breaks
-/// the tie.
+/// A node asks every other node for permission, and enters the critical section once they have all replied. A node
+/// that is in the critical section, or has an earlier request of its own, defers its reply until it leaves. A
+/// single message thus serves as both acknowledgement and release. Requests are ordered by sequence number, with
+/// ties broken by node ID.
 ///
-/// Assumptions: messages arrive, in any order, and nodes do not fail. Only sequence numbers are bounded: a run ends
-/// when they are used up. If somebody is still waiting then, that is a deadlock.
+/// Assumptions: messages may be reordered but are never lost, and nodes do not fail. Only sequence numbers are bounded.
+/// A run ends when they are exhausted, and counts as a deadlock if a node is still waiting.
 struct RicartAgrawala<let nodes: Int>: Specification {
   var transport = Transport.unordered
   /// Whether a request gets a higher number than all requests that the node has received.
@@ -43,7 +42,7 @@ struct RicartAgrawala<let nodes: Int>: Specification {
 
   var initial: Initial<State> { State(network: Network(transport)) }
 
-  /// Whether node i has asked, and its request comes before the one that node j has sent with this number.
+  /// Whether node i has a request that takes priority over node j's request with this sequence number.
   func goesFirst(_ s: State, _ i: Node, before j: Node, _ number: Number) -> Bool {
     s.requesting.contains(i)
       && (s.ourSequenceNumber[i] < number || s.ourSequenceNumber[i] == number && i.index < j.index && breaksTies)

@@ -1,17 +1,18 @@
 import DistCheck
 
-/// The algorithm of Suzuki and Kasami: whoever has the token may enter the critical section.
+/// The Suzuki–Kasami algorithm: only the node that holds the token may enter the critical section.
 ///
-/// The algorithm of 1985, as described in Wikipedia's article "Suzuki–Kasami algorithm"; variables and messages are
-/// named as there. Here leaving is a single step, and a node numbers its request even if it has the token.
+/// This follows the description of the 1985 algorithm in Wikipedia's article "Suzuki–Kasami algorithm", and uses the
+/// same variable and message names. Here, leaving the critical section is a single step, and a node numbers its request
+/// even if it already holds the token.
 ///
-/// A node that wants to enter asks all others for the token, unless it has it. The token carries a queue of waiting
-/// nodes, and for each node the number of its last request that was granted. With these numbers, a node tells a new
-/// request from one that arrives after it was granted.
+/// A node that wants to enter but does not hold the token broadcasts a request for it. The token carries a queue of
+/// waiting nodes, and the sequence number of each node's last granted request. These numbers let the holder distinguish
+/// a new request from a delayed one that has already been granted.
 ///
-/// Assumptions: messages arrive, in any order, and nodes do not fail. A request may arrive twice, since it has a
-/// number. The token must not: whoever receives it believes that nobody else has it. Only the number of requests is
-/// bounded. If somebody is still waiting when all requests are used up, that is a deadlock.
+/// Assumptions: messages may be reordered but are never lost, and nodes do not fail. Duplicate requests are harmless
+/// because requests are numbered. The token must never be duplicated, because its recipient assumes that it is the only
+/// holder. Only the number of requests is bounded. A node that is still waiting when they run out counts as a deadlock.
 struct SuzukiKasami<let nodes: Int>: Specification {
   var transport = Transport.unordered
   /// Whether a node distinguishes a new request from one that was granted before.
@@ -28,15 +29,15 @@ struct SuzukiKasami<let nodes: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var requesting = Node.Set()
-    /// The last request of each node that a node knows of.
+    /// The latest request that each node has seen from every node.
     var rn = Node.Map(Node.Map<Number>(0))
     var havePrivilege: Node.Set = [0]
     var network: Network<13, Packet<Node, Message>>
 
     // The contents of the token. There is only one token, so they are kept here instead of in the message.
-    /// The nodes that wait for the token.
+    /// The nodes that are waiting for the token.
     var q = Queue<nodes, Node>()
-    /// The last request of each node that was granted.
+    /// Each node's last granted request.
     var ln = Node.Map<Number>(0)
 
     mutating func sendPrivilege(from i: Node, to j: Node) {
@@ -47,7 +48,7 @@ struct SuzukiKasami<let nodes: Int>: Specification {
 
   var initial: Initial<State> { State(network: Network(transport)) }
 
-  /// Whether node i, which has the token, knows of a request of node j that was not granted yet.
+  /// Whether node i, the token holder, knows of an outstanding request from node j.
   func isWaiting(_ s: State, _ j: Node, knownTo i: Node) -> Bool {
     heedsNumbers ? s.rn[i][j] == s.ln[j] + 1 : s.rn[i][j] > 0
   }
@@ -95,7 +96,7 @@ struct SuzukiKasami<let nodes: Int>: Specification {
       s.havePrivilege.contains(i)
     }
     Sometimes("one is inside while all others wait") { s in s.requesting == .all && !s.havePrivilege.isEmpty }
-    // This keeps a node from starving, which a search with few requests cannot show directly.
+    // This prevents starvation, which cannot be checked directly with so few requests.
     Step("the token goes to the front of its queue") { before, after in
       guard let front = before.q.front, !before.requesting.isSubset(of: after.requesting) else { return true }
       return after.network.contains { m in m.body == .privilege && m.to == front }

@@ -1,20 +1,20 @@
 import DistCheck
 
-/// Lamport's algorithm for mutual exclusion: processes enter a critical section in the order in which they asked for
-/// it.
+/// Lamport's distributed mutual exclusion algorithm: processes enter the critical section one at a time, in the order
+/// in which they requested it.
 ///
-/// Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978; actions and variables as in
+/// Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978. The actions and variables follow
 /// Merz's TLA+ module `LamportMutex`.
 ///
-/// Logical clocks put all requests in one order; where two clocks are equal, the process ID breaks the tie. A process
-/// sends its request to all others, and each acknowledges it. It enters when everybody has acknowledged its request,
-/// and it knows of no earlier one.
+/// Requests are totally ordered by logical timestamp, with ties broken by process ID. A process broadcasts its request,
+/// and each recipient acknowledges it. The process enters the critical section once it has received every
+/// acknowledgement and knows of no earlier request.
 ///
-/// An acknowledgement says: "You have heard of every earlier request of mine." That is true only if messages from one
-/// process to another arrive in the order in which they were sent.
+/// An acknowledgement implies that all of its sender's earlier requests have already arrived. This holds only if
+/// messages between each pair of processes are delivered in order.
 ///
-/// Assumptions: channels are FIFO and lossless, and no process fails. Since everybody has to acknowledge, one process
-/// that stops is enough to stop all. Only clocks are bounded.
+/// Assumptions: channels are FIFO and lossless, and no process fails. Every process must acknowledge each request, so a
+/// single failure would block the whole system. Only the clocks are bounded.
 struct LamportMutex<let processes: Int>: Specification {
   var transport = Transport.fifo
   /// Whether a process waits until all others have acknowledged its request.

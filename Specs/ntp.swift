@@ -1,30 +1,30 @@
 import DistCheck
 
-/// The Network Time Protocol: from four timestamps, a client learns how far its clock is off, and how wrong that
-/// estimate can be.
+/// The Network Time Protocol: a client uses four timestamps to estimate its clock offset and to bound the error of
+/// that estimate.
 ///
 /// Mills, Martin, Burbank and Kasch, "Network Time Protocol Version 4", RFC 5905, 2010, section 8. We use the same
 /// names.
 ///
 /// The client sends a request at T1. The server receives it at T2 and replies at T3. The reply arrives at T4. Each side
 /// reads its own clock. The client calculates:
-/// - the offset θ = ((T2 − T1) + (T3 − T4)) / 2, by which the server's clock is ahead;
-/// - the delay δ = (T4 − T1) − (T3 − T2), which request and reply have spent in the network.
+/// - the offset θ = ((T2 − T1) + (T3 − T4)) / 2, which is how far the server's clock is ahead;
+/// - the delay δ = (T4 − T1) − (T3 − T2), which is the total time that the request and reply spent in the network.
 ///
-/// θ is wrong by half the difference between the request's delay and the reply's delay. No timestamp shows that
-/// difference, but it is at most δ. So the true offset lies within θ ± δ/2, and the client keeps the sample with the
-/// least delay.
+/// The error in θ is half the difference between the two one-way delays. The timestamps do not reveal this difference,
+/// but it cannot exceed δ. The true offset therefore lies within θ ± δ/2, which is why the client keeps the sample with
+/// the smallest delay.
 ///
-/// Assumptions: the server has the true time, and both clocks run at the same rate. Messages are late, overtaken,
-/// duplicated or never arrive. Not modelled: the dispersion, by which NTP widens the bound as a sample ages; the choice
-/// among servers (see ``MarzulloIntersection``); setting the clock. Bounds: two requests within three ticks.
+/// Assumptions: the server's clock is exact, and both clocks run at the same rate. Messages can be delayed, reordered,
+/// duplicated or lost. Not modelled: dispersion, which widens the error bound as a sample ages; server selection (see
+/// ``MarzulloIntersection``); and setting the clock. Bounds: two requests within three ticks.
 ///
-/// ``ClockDrift`` bounds the error between two synchronizations if the rates differ.
+/// For clocks that run at different rates, ``ClockDrift`` bounds the error that builds up between synchronizations.
 struct NetworkTimeProtocol: Specification {
   /// Whether a reply takes as long as its request took.
   var isSymmetric = false
   var assumesSymmetry = false
-  /// Whether the client discards a reply that does not repeat the timestamp of its latest request.
+  /// Whether the client discards a reply that does not echo the timestamp of its latest request.
   var checksOrigin = true
 
   typealias Time = Bounded<-2, 5>
@@ -70,7 +70,7 @@ struct NetworkTimeProtocol: Specification {
     State(clientClock: 1)
   }
 
-  /// The true delays behind a reply that arrives now. The client does not know them.
+  /// The actual one-way delays for a reply that arrives now. The client cannot observe them.
   func ways(_ s: State, _ t1: Time, _ t2: Time, _ t3: Time) -> Ways {
     Ways(there: t2 - t1 - s.trueOffset, back: s.serverClock - t3)
   }

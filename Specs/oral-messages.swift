@@ -1,20 +1,20 @@
 import DistCheck
 
-/// The Byzantine generals with oral messages: a commander sends an order to his lieutenants. Loyal lieutenants have to
-/// obey the same order, although some of the generals are traitors, perhaps the commander himself.
+/// The Byzantine generals with oral messages: a commander sends an order to his lieutenants. All loyal lieutenants must
+/// obey the same order, even if some of the generals, possibly including the commander, are traitors.
 ///
 /// Lamport, Shostak and Pease, "The Byzantine Generals Problem", 1982, sections 2 and 3. We use the same names. In
-/// algorithm OM(m) each lieutenant tells the others what order he has received, by OM(m - 1). Then he obeys the
-/// majority. That copes with m traitors among 3m + 1 generals.
+/// algorithm OM(m), each lieutenant uses OM(m - 1) to relay the order that he received, and then obeys the majority
+/// value. The algorithm tolerates m traitors among 3m + 1 generals.
 ///
-/// Assumptions: every message arrives, and its receiver knows who sent it. A message that is not sent is noticed, and
-/// counts as RETREAT. A traitor tells each general what he likes.
+/// Assumptions: every message is delivered, and the receiver knows who sent it. A missing message can be detected, and
+/// is treated as RETREAT. A traitor can send any value to any general.
 ///
-/// The calls of OM(m - 1) within OM(m) do not depend on each other. So they run one after the other here, and it makes
-/// no difference which of the lieutenants are traitors. No bounds are needed.
+/// The recursive calls to OM(m - 1) are independent, so the model runs them sequentially, and it does not matter which
+/// lieutenants are the traitors. The state space is finite without any extra bounds.
 struct OralMessages<let n: Int, let m: Int>: Specification {
   var traitors = m
-  /// Whether generals stop waiting for a silent traitor in a separate step. Otherwise silence is one of his lies.
+  /// Whether timing out on a silent traitor is a separate step. Otherwise silence is modelled as just another lie.
   var hasDeadlines = false
 
   enum Generals {}
@@ -26,14 +26,14 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var traitors: General.Set
-    /// What the commander wants, if he is loyal.
+    /// The commander's intended order, if he is loyal.
     var order: Order
     /// The commander of each call in progress.
     var commanders = Log<m, General>()
     /// In each call, the lieutenants that have told the others their value.
     var hasSent = Level.Map<General.Set>([])
-    /// In each call, what a loyal lieutenant i knows: the lieutenants whose value is ATTACK, as far as he has heard.
-    /// His own value is the order that he has received from the commander.
+    /// For each call, the lieutenants whose value loyal lieutenant i believes to be ATTACK. His own value is the order
+    /// that he received from the commander.
     var attack = Level.Map<General.Map<General.Set>>(General.Map([]))
     /// The order that each loyal lieutenant finally obeys.
     var obeyed = General.Map<Order?>(nil)
@@ -98,8 +98,8 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
     } then: { s, i, deceived in
       s.send(i, attackTo: deceived)
     }
-    // A call is over, and its lieutenants use the majority of the values. In OM(m) that is the order that they obey. In
-    // a nested call, they take it as the value of that call's commander.
+    // When a call finishes, each lieutenant takes the majority value. In OM(m), this is the order that he obeys. In a
+    // nested call, he records it as the value sent by that call's commander.
     Action("Majority") { s in
       s.sender == nil && !s.isOver
     } then: { s in
@@ -162,7 +162,7 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
       .expects(.holds, distinctStates: 106, generatedStates: 106, depth: 6)
     Model("seven generals, two traitors", OralMessages<7, 2>())
       .expects(.holds, distinctStates: 32_750, generatedStates: 48_134, depth: 45)
-    // With only 3m generals, a lieutenant cannot tell whether the commander lies or the other lieutenants do.
+    // With only 3m generals, a lieutenant cannot tell whether the commander or the other lieutenants are lying.
     Model("three generals", OralMessages<3, 1>()).expects(.violates("IC2: a loyal commander is obeyed"))
     Model("six generals, two traitors", OralMessages<6, 2>())
       .expects(.violates("IC1: loyal lieutenants obey the same order"))

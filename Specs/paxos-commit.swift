@@ -2,20 +2,20 @@ import DistCheck
 
 /// Paxos Commit: a transaction completes as long as a majority of the acceptors is up, whichever other nodes crash.
 ///
-/// Gray and Lamport, "Consensus on Transaction Commit", 2006; actions and names as in their module `PaxosCommit`.
+/// Gray and Lamport, "Consensus on Transaction Commit", 2006. The actions and names follow their module `PaxosCommit`.
 ///
-/// Two-phase commit blocks because the transaction manager alone knows the decision. Here each resource manager (RM)
-/// has an instance of Paxos, in which acceptors choose whether it has prepared or aborted. The transaction commits if
-/// all instances choose `prepared`, and any leader can find that out.
+/// Two-phase commit can block because only the transaction manager knows the decision. Paxos Commit instead runs one
+/// Paxos instance per resource manager (RM), in which the acceptors agree on whether that RM prepared or aborted. The
+/// transaction commits if every instance chooses `prepared`, and any leader can determine the outcome.
 ///
-/// If an RM is silent, a leader begins another ballot in its instance. There it proposes `aborted`, unless an acceptor
-/// has already voted. With a single acceptor this is two-phase commit.
+/// If an RM does not respond, a leader starts a new ballot in that RM's instance and proposes `aborted`, unless an
+/// acceptor has already voted. With a single acceptor, the protocol reduces to two-phase commit.
 ///
-/// Assumptions: messages can be lost, delayed, reordered and duplicated. So the state keeps what has been sent in each
-/// ballot, and anybody can act on it at any later time. Each ballot but the first has its own leader. Only ballots are
-/// bounded.
+/// Assumptions: messages can be lost, delayed, reordered and duplicated. The model records the messages sent in each
+/// ballot, and any node may act on them at any later time. Every ballot after the first has its own leader. Only
+/// ballots are bounded.
 ///
-/// Liveness: leaders, and acceptors that are up, do not stop. RMs need not vote.
+/// Liveness: leaders and live acceptors keep taking steps. RMs are not required to vote.
 struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: Int>: Specification {
   var quorumSize = acceptors / 2 + 1
   /// Whether a leader proposes what acceptors have voted for in an earlier ballot.
@@ -24,12 +24,12 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
   enum RMs {}
   typealias RM = ID<RMs, resourceManagers>
   typealias Acceptor = ID<Acceptors, acceptors>
-  /// In the first ballot the RM proposes, in all others a leader does. The paper counts from 0.
+  /// The RM proposes in the first ballot, and a leader proposes in later ones. The paper numbers ballots from 0.
   typealias Ballot = Bounded<1, ballots>
   enum Phase: Enumeration { case working, prepared, committed, aborted }
   enum Value: Enumeration { case prepared, aborted }
 
-  /// What has been sent in the instance of Paxos for one RM.
+  /// The messages sent in one RM's Paxos instance.
   struct Instance {
     var phase1a = Subset<Ballot>()
     var phase1b = Ballot.Map<Acceptor.Set>([])
@@ -66,7 +66,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
   }
 
   var actions: Actions<State> {
-    // An RM that prepares, or aborts by itself, is the leader of the first ballot.
+    // An RM that prepares or spontaneously aborts acts as the leader of the first ballot.
     Action("RMPrepare", for: RM.self) { s, rm in
       s.rmState[rm] == .working
     } then: { s, rm in
@@ -90,7 +90,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
       s.rmState[rm] = .aborted
     }
 
-    // A leader has waited long enough for an RM.
+    // A leader times out waiting for an RM.
     Action("Phase1a", for: Ballot.self, RM.self, fairness: .weak) { s, b, rm in
       b > 1 && !s.instance[rm].phase1a.contains(b)
     } then: { s, b, rm in
@@ -157,7 +157,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
       Always("an instance chooses one value") { s in
         RM.all.allSatisfy { rm in !(isChosen(s, rm, .prepared) && isChosen(s, rm, .aborted)) }
       }
-      // In each lower ballot with another value, a quorum has not voted, and never will.
+      // For every lower ballot that proposed a different value, some quorum has not voted in it and never will.
       Always("proposals are safe") { s in
         s.instance.allSatisfy { i in
           Ballot.all.allSatisfy { b in
@@ -216,7 +216,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
       .expects(.holds, distinctStates: 1_321_761, depth: 28)
 
     // The instances do not depend on each other, so a single RM is enough to expose mistakes by acceptors and leaders.
-    // These counts and the next are those of paxos-commit.py, an independent search.
+    // The counts for this model and the next come from paxos-commit.py, an independent search.
     Model("one of three acceptors crashes", PaxosCommit<1, 3, 3>()).faults([.crash: 1])
       .expects(.holds, distinctStates: 267_572, generatedStates: 958_520, depth: 24)
     Model("two of three acceptors crash", PaxosCommit<1, 3, 3>()).faults([.crash: 2])

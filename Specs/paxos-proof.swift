@@ -9,16 +9,16 @@ import DistCheck
 /// distcheck prove Specs/paxos-proof.swift --any-size
 /// ```
 ///
-/// Lamport, "The Part-Time Parliament", 1998, where the Synod runs this protocol. ``Paxos`` has explicit messages,
-/// crashes and liveness too; the phases are named as there. Here the state keeps what was sent in sets that only grow,
-/// as in the Ivy model `oopsla17_paxos` of IvyBench. That is what a solver can reason about.
+/// This is the Synod protocol from Lamport, "The Part-Time Parliament", 1998. The phases have the same names as in
+/// ``Paxos``, which also models explicit messages, crashes and liveness. Here, sent messages are recorded in grow-only
+/// sets so that a solver can reason about them, as in IvyBench's Ivy model `oopsla17_paxos`.
 ///
-/// The proof needs two invariants. The first says that votes are for proposals. The second is the idea of Paxos: when a
-/// ballot proposes a value, no lower ballot can choose another one any more. A quorum has left the lower ballot without
-/// voting in it.
+/// The proof needs two invariants. The first states that acceptors vote only for proposed values. The second is the key
+/// idea of Paxos: once a ballot proposes a value, no lower ballot can choose a different one, because a quorum has
+/// moved past that ballot without voting in it.
 ///
-/// Assumptions: messages can be lost, delayed, reordered and duplicated, but are not forged. Acceptors forget nothing.
-/// Only ballots are bounded.
+/// Assumptions: messages can be lost, delayed, reordered and duplicated, but never forged. Acceptors never lose their
+/// state. Only ballots are bounded.
 struct Synod<let acceptors: Int, let values: Int, let ballots: Int>: Specification {
   typealias Acceptor = ID<Acceptors, acceptors>
   typealias Value = Consensus<values>.Value
@@ -50,8 +50,8 @@ struct Synod<let acceptors: Int, let values: Int, let ballots: Int>: Specificati
     return left
   }
 
-  /// Whether the answers to the leader of ballot b show that v is safe: either a quorum has not voted before b, or the
-  /// last vote of a quorum was one for v, in ballot `last`. These acceptors ignore lower ballots, so that stays true.
+  /// Whether the replies to the leader of ballot b show that v is safe: a quorum either has not voted before b, or cast
+  /// its latest vote for v in ballot `last`. This remains true because these acceptors ignore lower ballots.
   func showsSafe(_ s: State, _ b: Ballot, _ v: Value, last: Ballot?) -> Bool {
     var silent = s.promises[b]
     for c in Ballot.all where c < b && (last == nil || c > last!) { silent.subtract(s.votes[c]) }
@@ -61,7 +61,7 @@ struct Synod<let acceptors: Int, let values: Int, let ballots: Int>: Specificati
   }
 
   var actions: Actions<State> {
-    // An acceptor joins a ballot that is higher than all in which it has taken part.
+    // An acceptor joins a ballot that is higher than any it has taken part in.
     Action("Phase1b", for: Acceptor.self, Ballot.self) { s, a, b in
       !left(s, b).contains(a) && !s.promises[b].contains(a) && !s.votes[b].contains(a)
     } then: { s, a, b in

@@ -4,16 +4,16 @@
 // distcheck: continued in Companions/paxos-learner-models.swift
 import DistCheck
 
-/// Single-decree Paxos: the acceptors choose one value, however many leaders compete. It implements ``Voting``.
-/// ``PaxosLearner``, below, finds out which value that is.
+/// Single-decree Paxos: the acceptors choose a single value, no matter how many leaders compete. This specification
+/// implements ``Voting``. ``PaxosLearner``, below, adds a learner that discovers the chosen value.
 ///
 /// The algorithm is from Lamport, "The Part-Time Parliament", 1998. The actions and names follow the TLA+ module for
 /// his lectures "The Paxos Algorithm, or How to Win a Turing Award", 2019. Each ballot has its own leader, which acts
 /// only on the messages that have been sent.
 ///
-/// Assumptions: messages can be lost, delayed, reordered and duplicated, but never forged. They are modelled as a set
-/// that only grows. Acceptors keep their variables on disk, so that a crash is a delay. Most models leave crashes out.
-/// Only ballots are bounded.
+/// Assumptions: messages can be lost, delayed, reordered and duplicated, but never forged. They are modelled as a
+/// grow-only set. Acceptors keep their state on disk, so a crash is equivalent to a delay, and most models omit
+/// crashes. Only ballots are bounded.
 ///
 /// Liveness: all phases are weakly fair, so leaders and acceptors keep working, and every message is eventually
 /// received. A minority of the acceptors may stay down forever. A ballot then chooses a value, provided that no higher
@@ -202,9 +202,9 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
 
 /// Paxos with a learner, which finds out the chosen value: Lamport, "Paxos Made Simple", 2001, section 2.3.
 ///
-/// Acceptors send their votes to the learner. A value is chosen only if a quorum has voted for it in the same ballot,
-/// so the learner counts the votes of one ballot: the highest that it has heard of. Learners do not affect each other,
-/// so it is enough to model one.
+/// Acceptors send their votes to the learner. A value is chosen only if a quorum votes for it in the same ballot, so
+/// the learner counts votes only for the highest ballot that it has seen. Learners are independent of each other, so it
+/// is enough to model one.
 ///
 /// Assumptions: as in ``Paxos``, but every leader except the last may stop, and an acceptor that crashes stays down.
 /// The models are in `Companions/paxos-learner-models.swift`.

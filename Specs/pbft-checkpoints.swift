@@ -1,23 +1,27 @@
 import DistCheck
 
-/// PBFT's checkpoints, water marks and state transfer: replicas keep their logs short, and a replica that has fallen
-/// behind catches up, although the messages that it missed are gone.
+/// PBFT's checkpoints, water marks and state transfer. These let replicas truncate their logs, and let a lagging
+/// replica catch up even after the messages that it missed have been discarded.
 ///
 /// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999, sections 4.3 and 4.4. We use the same names.
 ///
-/// At regular sequence numbers a replica copies its state, and multicasts the digest of this checkpoint. 2f + 1 matching
-/// messages make the checkpoint stable. Its number becomes the low water mark h, and the log up to h is discarded. A
-/// replica orders only requests up to the high water mark h + k. If it lacks the state at h, it fetches that state.
+/// At fixed sequence number intervals, each replica takes a checkpoint of its state and multicasts the digest. The
+/// checkpoint becomes stable once there are 2f + 1 matching messages. Its sequence number is then the new low water
+/// mark h, and the log up to h is discarded. A replica orders requests only up to the high water mark h + k. If it does
+/// not have the state at h, it fetches that state from another replica.
 ///
-/// Assumptions: there are four replicas, and f is 1. Faulty replicas have no state. They sign any commit or checkpoint
-/// message, offer forged states, and conceal all that they know in a view change. Digests do not collide.
+/// Assumptions: there are four replicas, and f is 1. Faulty replicas are stateless. They can sign any commit or
+/// checkpoint message and offer forged states, and they withhold everything they know during a view change. Digests
+/// never collide.
 ///
-/// ``PBFTMessages`` shows that only one request is prepared for a number in a view. So the first two phases are one step
-/// here, and no replica is singled out as the primary. Replicas prepare in the order of the numbers, so there are no null
-/// requests. There are up to six sequence numbers and one view change. The first view ends for all replicas at once.
+/// ``PBFTMessages`` shows that at most one request is prepared per sequence number and view. This model therefore
+/// merges the first two phases into one step, and has no explicit primary. Replicas prepare requests in sequence number
+/// order, so null requests are not needed. There are at most six sequence numbers and one view change. All replicas
+/// leave the first view simultaneously.
 ///
-/// Liveness: a correct replica repeats a message until it discards that message. So the state needs no network: a step
-/// looks at what the others hold. Discarded messages and those of faulty replicas may arrive, but need not.
+/// Liveness: a correct replica retransmits each message until it discards it. The model therefore needs no network, and
+/// a replica simply reads the messages that the others hold. Discarded messages and messages from faulty replicas may
+/// or may not arrive.
 struct PBFTCheckpoints<let correct: Int>: Specification {
   var numbers = 6
   /// A replica takes a checkpoint at each multiple of this number.
@@ -34,9 +38,10 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
   enum Replicas {}
   typealias Replica = ID<Replicas, correct>
   typealias Number = Bounded<1, 6>
-  /// The first primary proposes a for each free number, and the second proposes b. No client has sent `forged`.
+  /// The first primary proposes a for every unused sequence number, and the second proposes b. No client ever
+  /// sends `forged`.
   enum Request: Enumeration { case a, b, forged }
-  /// The state of the service is the list of the executed requests. Such a list also stands for its own digest.
+  /// The service state is the list of executed requests. The list also serves as its own digest.
   typealias History = Log<6, Request>
 
   struct Memory {
@@ -150,8 +155,8 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
     return forgery
   }
 
-  /// Whether a quorum's checkpoint messages with digest d are available, either from a replica that keeps them or one
-  /// by one.
+  /// Whether a quorum of checkpoint messages with digest d is available, either individually or from a replica that has
+  /// collected them.
   func hasProof(_ s: State, _ n: Number, _ d: History, _ isLucky: Bool) -> Bool {
     if s.replica.contains(where: { other in other.stable == d }) { return true }
     let signers = s.replica.count { other in other.checkpoints[n] == d || isLucky && d.isPrefix(of: other.stable) }
@@ -165,7 +170,7 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
     for n in Number.allValues where n < me.h { me.checkpoints[n] = nil }
   }
 
-  /// Stopping is not a deadlock, because the model runs out of numbers.
+  /// Stopping is not a deadlock, because the model runs out of sequence numbers.
   func mayStop(_ s: State) -> Bool { true }
 
   var properties: Properties<State> {

@@ -1,23 +1,25 @@
 import DistCheck
 
-/// Practical Byzantine fault tolerance with the paper's five messages: four replicas execute requests in the same order,
-/// although one of them is faulty. ``PBFT`` leaves the messages out, and so can check more replicas and more views.
+/// Practical Byzantine fault tolerance with the paper's five message types: four replicas execute requests in the same
+/// order, even if one of them is faulty. ``PBFT`` abstracts the messages away, so it scales to more replicas and views.
 ///
 /// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999, sections 4.2 and 4.4. We use the same names.
 ///
-/// Assumptions: nobody can sign for another replica, or for a client. Messages are multicast, and can be lost, delayed,
-/// reordered and repeated: they form a set that only grows. A replica waits until that set holds a quorum of matching
-/// prepare or commit messages, and then takes one step. A diagram shows the message that completes the quorum.
+/// Assumptions: the signatures of replicas and clients cannot be forged. Messages are multicast, and can be lost,
+/// delayed, reordered and duplicated, so they are modelled as a grow-only set. A replica waits until this set contains
+/// a quorum of matching prepare or commit messages, and then handles them in one step. Diagrams show the message that
+/// completes the quorum.
 ///
-/// The faulty replica sends any pre-prepare or new-view message that a backup would accept. Its prepare and commit
-/// messages are not stored: they count for every request. For each sequence number, its view-change message shows the
-/// latest certificate that can be made, or none.
+/// The faulty replica can send any pre-prepare or new-view message that a backup would accept. Its prepare and commit
+/// messages are not stored; instead, they count towards every request. For each sequence number, its view-change
+/// message contains either the latest certificate that it can construct, or no certificate.
 ///
-/// There are two requests, up to two sequence numbers and up to three views. Only ``PBFTCheckpoints`` has checkpoints,
-/// so min-s is 0. Clients are left out, with their replies and the timestamps that keep a request from running twice. A
-/// replica executes a request only in a view in which it has prepared that request. The primary has a timer too.
+/// There are two requests, up to two sequence numbers and up to three views. Checkpoints are left to
+/// ``PBFTCheckpoints``, so min-s is 0. The model omits clients, replies, and the timestamps that prevent a request from
+/// being executed twice. A replica executes a request only in a view in which it has prepared that request. Like the
+/// backups, the primary has a timer.
 ///
-/// Liveness: what correct replicas send arrives eventually. Timers expire in every view but the last.
+/// Liveness: messages from correct replicas eventually arrive. Timers expire in every view except the last.
 ///
 ///     distcheck Specs/pbft-messages.swift --model "a faulty primary is replaced" --lanes
 struct PBFTMessages: Specification {
@@ -28,11 +30,11 @@ struct PBFTMessages: Specification {
   var lastView = 1
   /// How many sequence numbers there are.
   var numbers = 2
-  /// Whether no backup receives the pre-prepare message for sequence number 1 in view 0. That leaves a gap.
+  /// Whether every backup misses the pre-prepare message for sequence number 1 in view 0, which leaves a gap.
   var losesFirstPrePrepare = false
   /// Whether a replica waits for commit messages. Otherwise it executes a request as soon as it is prepared.
   var waitsForCommits = true
-  /// Whether the replica after the faulty one is down too. That is one more than PBFT tolerates.
+  /// Whether the replica after the faulty one is also down, which is one more failure than PBFT tolerates.
   var isAnotherDown = false
 
   var f: Int { 1 }
@@ -40,10 +42,10 @@ struct PBFTMessages: Specification {
   typealias Replica = ID<Replicas, 4>
   typealias View = Bounded<0, 2>
   typealias Number = Bounded<1, 2>
-  /// The digests of the null request, and of two requests of clients.
+  /// The digests of the null request and of two client requests.
   enum Digest: Enumeration { case null, a, b }
 
-  /// Proves that a request was prepared. It stands for a pre-prepare message and 2f prepare messages that match.
+  /// Proof that a request was prepared. It represents a pre-prepare message and 2f matching prepare messages.
   struct Certificate: Equatable {
     var v: View
     var n: Number
@@ -218,7 +220,7 @@ struct PBFTMessages: Specification {
     } then: { s, v, n, d in
       accept(&s, i, v, n, d)
     }
-    // The request is prepared: no other can get its number in this view.
+    // The request is prepared, so no other request can get its sequence number in this view.
     On("\(name).Commit", \.network, Message.prepare, fairness: .weak) { s, m in
       let (v, n, d, _) = m
       return s.replica[i].view == v && s.replica[i].prePrepared[n] == d && !isPrepared(s, i, v, n, d)
@@ -229,7 +231,7 @@ struct PBFTMessages: Specification {
       s.replica[i].prepared.insert(Certificate(v: v, n: n, d: d))
       s.network.send(.commit(v: v, n: n, d: d, i: i))
     }
-    // The paper's committed-local: so many replicas have prepared the request that every later view keeps it.
+    // The paper's committed-local: enough replicas have prepared the request that every later view will keep it.
     On("\(name).Execute", \.network, Message.commit, fairness: .weak) { s, m in
       let (v, n, d, _) = m
       return n == s.replica[i].executed.count + 1 && isPrepared(s, i, v, n, d)
@@ -283,7 +285,7 @@ struct PBFTMessages: Specification {
       s.network.send(.prePrepare(v: v, n: n, d: d))
     }
     if v > 0 {
-      // A new-view message takes the place of the one before, which the faulty replica can send again.
+      // Each new-view message replaces the previous one, which the faulty replica can always resend.
       Action(
         "\(name).ForgeNewView", for: Replica.Set.self, Subset<Number>.self, PrePrepares.self, finding: ViewChanges.self,
         fault: .byzantine
@@ -438,7 +440,7 @@ struct PBFTMessages: Specification {
     Model("two view changes and a faulty backup", PBFTMessages(faulty: 3, lastView: 2, numbers: 1))
       .checking("agreement", "a new view keeps what is committed")
 
-    // One replica executes a request that only it has prepared. The next view does not hear of that request.
+    // One replica executes a request that no other replica has prepared, and the next view loses that request.
     Model("no commit phase", PBFTMessages(faulty: 3, numbers: 1, waitsForCommits: false)).refutes("agreement")
 
     // The paper's figure 1: replica 0 is the primary, and replica 3 is faulty.
@@ -481,7 +483,7 @@ struct PBFTMessages: Specification {
       Check("null, then b") { s in s.replica[1].executed.elementsEqual([.null, .b]) }
     }
     Scenario("the highest view counts", PBFTMessages(faulty: 3, lastView: 2, numbers: 1)) {
-      // Replica 2 prepares a in view 0, and view 1 does not hear of that.
+      // Replica 2 prepares request a in view 0, but this is not reported to view 1.
       "r0.PrePrepare"
       "r2.Prepare"
       "r2.Commit"

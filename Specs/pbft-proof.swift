@@ -9,7 +9,8 @@ import DistCheck
 /// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999, section 4.2. The primary may be faulty, so a replica
 /// can get a pre-prepare for any request. The primary's pre-prepare counts as its prepare.
 ///
-/// Assumptions: at most f replicas are faulty. They have sent all that they can sign. Any message can be lost or late.
+/// Assumptions: at most f replicas are faulty, and they are treated as having sent every message that they can sign.
+/// Any message can be lost or delayed.
 struct PBFTProof<let replicas: Int, let f: Int, let requests: Int>: Specification {
   enum Requests: NamedKind { static var name: String { "m" } }
   enum Replicas {}
@@ -26,7 +27,7 @@ struct PBFTProof<let replicas: Int, let f: Int, let requests: Int>: Specificatio
     /// The replicas that have sent a prepare, and a commit, for each request.
     var prepares: Request.Map<Replica.Set>
     var commits: Request.Map<Replica.Set>
-    /// What correct replicas have executed.
+    /// The requests that correct replicas have executed.
     var executed = Request.Set()
   }
 

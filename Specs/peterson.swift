@@ -1,11 +1,11 @@
 import DistCheck
 
-/// Peterson's algorithm: mutual exclusion of two processes that read and write shared variables.
+/// Peterson's algorithm: mutual exclusion for two processes that communicate through shared variables.
 ///
-/// The algorithm of 1981, as specified in Differdange's PlusCal module `Peterson`; we use the same labels.
+/// This follows Differdange's PlusCal module `Peterson` for the 1981 algorithm, and uses the same labels.
 ///
 /// Assumptions: reads and writes are atomic, and `a3` reads both variables in one step. A process may stay in its
-/// noncritical section forever, but all its other steps are fair. No bounds are needed.
+/// noncritical section forever, but all its other steps are fair. The state space is finite without any extra bounds.
 struct Peterson: Specification {
   enum Processes {}
   typealias Process = ID<Processes, 2>
@@ -14,7 +14,7 @@ struct Peterson: Specification {
   /// Why a process may enter.
   enum Reason: Enumeration { case otherIsOutside, myTurn }
 
-  /// Whether a process raises its flag before it gives way to the other, and not after.
+  /// Whether a process raises its flag before yielding the turn, rather than afterwards.
   var flagsFirst = true
   var looksAtFlag = true
   var looksAtTurn = true

@@ -1,25 +1,28 @@
 import DistCheck
 
-/// The φ accrual failure detector learns from the latest heartbeats how long to wait. No fixed timeout is both as quick
-/// and as accurate, when the load changes.
+/// The φ accrual failure detector adapts its timeout to recent heartbeats. Under a changing load, no fixed timeout can
+/// match it for both speed and accuracy.
 ///
-/// The detector of Hayashibara, Défago, Yared and Katayama (2004), as Akka's documentation describes it. It keeps a
-/// window of the gaps between arrivals. After a silence of t ticks, φ = −log₁₀ (1 − F(t)). F is the normal distribution
-/// with the window's mean and standard deviation. The detector suspects when φ reaches a threshold.
+/// The detector is due to Hayashibara, Défago, Yared and Katayama (2004), and this file follows the description in
+/// Akka's documentation. The detector keeps a sliding window of the gaps between heartbeats. After t ticks of silence,
+/// φ = −log₁₀ (1 − F(t)), where F is the normal distribution function with the window's mean and standard deviation.
+/// The sender is suspected when φ reaches a threshold.
 ///
-/// An idle sender leaves gaps of 9 to 11 ticks. For a fifth of its heartbeats it is busy, and leaves 20 to 30:
+/// Heartbeats are 9 to 11 ticks apart when the sender is idle, and 20 to 30 ticks apart when it is busy. With the
+/// sender busy for a fifth of its heartbeats, the results are:
 ///
-/// | detector | false suspicions per heartbeat | detection time | of an idle sender |
+/// | detector | false suspicions per heartbeat | detection time | time when idle    |
 /// |----------|--------------------------------|----------------|-------------------|
 /// | φ = 8    | 0.44 %                         | 21.6           | 16.2              |
 /// | 22 ticks | 13 %                           | 22             | 22                |
 /// | 29 ticks | 6.7 %                          | 29             | 29                |
 /// | 30 ticks | none                           | 30             | 30                |
 ///
-/// In return, φ takes 43 ticks on average to find the crash of a busy sender. ``PhiAccrual`` adds lost heartbeats.
+/// The trade-off is that φ takes an average of 43 ticks to detect that a busy sender has crashed. ``PhiAccrual`` also
+/// models lost heartbeats.
 ///
-/// Assumptions: gaps depend only on the load. The sender never crashes; the detection time is what a crash just after a
-/// random heartbeat would take. Bounds: the window is far shorter than in practice.
+/// Assumptions: the gaps depend only on the load. The sender never actually crashes; the detection time is computed for
+/// a hypothetical crash just after a random heartbeat. Bounds: the window is far shorter than it would be in practice.
 ///
 ///     distcheck Specs/phi-accrual-window.swift -D threshold=1...8 --plot phi.svg
 struct PhiAccrualWindow<let samples: Int>: Specification {
@@ -27,7 +30,7 @@ struct PhiAccrualWindow<let samples: Int>: Specification {
   /// A lower bound on the standard deviation. Without it, a window of equal gaps would make the slightest delay
   /// suspicious.
   var leastDeviation = 1
-  /// A timeout in ticks that takes the place of φ.
+  /// A fixed timeout, in ticks, to use instead of φ.
   var fixedTimeout: Int?
   /// The probabilities that the load changes before a heartbeat.
   var getsBusy: Fraction = 1 / 400
@@ -81,7 +84,7 @@ struct PhiAccrualWindow<let samples: Int>: Specification {
       per: .time(while: { s in !s.isBusy }))
   }
 
-  // The numbers are those of phi-accrual-window.py, an independent calculation.
+  // The expected values come from phi-accrual-window.py, an independent calculation.
   static var models: Models {
     let mistakes = "false suspicions per heartbeat"
     let time = "detection time"

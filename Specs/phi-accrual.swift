@@ -1,16 +1,18 @@
 import DistCheck
 
-/// The φ accrual failure detector: how soon it finds a crash, and how often it suspects a process that is alive.
+/// The φ accrual failure detector: how quickly it detects a crash, and how often it suspects a live process.
 ///
-/// The detector of Hayashibara, Défago, Yared and Katayama (2004), as Akka's documentation describes it. It suspects
-/// when a silence has become as rare as 10⁻ᵠ among the gaps between heartbeats. Once it has learned the mean and the
-/// variance of the gaps, a threshold φ stands for a fixed timeout. That timeout is the constant here.
-/// ``PhiAccrualWindow`` computes φ from a window of arrivals, under a load that changes.
+/// The detector is due to Hayashibara, Défago, Yared and Katayama (2004), and this file follows the description in
+/// Akka's documentation. The detector suspects the sender when the probability of such a long gap between heartbeats
+/// falls to 10⁻ᵠ. Once it has learned the mean and variance of the gaps, a threshold φ is equivalent to a fixed
+/// timeout, so this model takes the timeout as its parameter. ``PhiAccrualWindow`` computes φ from a window of arrivals
+/// under a changing load.
 ///
-/// The detector assumes that gaps are normally distributed. Lost heartbeats make long gaps far more likely than that.
+/// The detector assumes that gaps are normally distributed, but lost heartbeats make long gaps far more likely than a
+/// normal distribution predicts.
 ///
-/// Assumptions: heartbeats are lost and delayed independently, and by less than a period. The sender never crashes; the
-/// detection time is what a crash at a random tick would take.
+/// Assumptions: heartbeats are lost and delayed independently, and every delay is shorter than one period. The sender
+/// never actually crashes; the detection time is computed for a hypothetical crash at a random tick.
 ///
 ///     distcheck Specs/phi-accrual.swift -D timeout=4...20 --plot phi.svg
 struct PhiAccrual: Specification {

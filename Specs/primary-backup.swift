@@ -1,18 +1,19 @@
 import DistCheck
 
-/// Primary-backup replication, with a view server that assigns the two roles. Clients lose nothing when one of the two
-/// fails.
+/// Primary-backup replication, with a view server that assigns the two roles. No client data is lost if either the
+/// primary or the backup fails.
 ///
-/// The idea is due to Alsberg and Day (1976). The view server and its rules are those of MIT's course 6.824, lab 2. A
-/// view is a number, a primary, and a backup if there is one:
-/// 1. The primary of the next view was primary or backup in this one.
-/// 2. There is no next view until the primary has acknowledged this one. Before that, it sends its data to the backup.
-/// 3. A primary answers a client only if its backup agrees. The backup agrees only if both are in the same view.
+/// The idea is due to Alsberg and Day (1976). The view server and its rules come from lab 2 of MIT's course 6.824. A
+/// view consists of a view number, a primary and an optional backup. There are three rules:
+/// 1. The primary of a new view must have been the primary or the backup in the previous view.
+/// 2. The view cannot change until the primary has copied its data to the backup and then acknowledged the view.
+/// 3. The primary replies to a client only with the backup's approval, which requires both to be in the same view.
 ///
-/// Rule 2 has a price: if the primary or its backup fails before the acknowledgement, there is no next view.
+/// Rule 2 comes at a cost: if the primary or the backup fails before the acknowledgement, the view can never change.
 ///
-/// Assumptions: the view server never fails. It cannot tell a slow server from one that has failed, so it may replace
-/// any server at any time. A request, the question to the backup and the answer are one step. Only views are bounded.
+/// Assumptions: the view server never fails. It cannot distinguish a slow server from a failed one, so it may
+/// replace any server at any time. Receiving a request, consulting the backup and replying form one atomic step.
+/// Only views are bounded.
 struct PrimaryBackup<let servers: Int>: Specification {
   /// Whether the next primary is the current primary or backup (rule 1). Otherwise any server can become the primary.
   var promotesBackup = true
@@ -20,7 +21,7 @@ struct PrimaryBackup<let servers: Int>: Specification {
   var waitsForAcknowledgement = true
   /// Whether the primary needs its backup's agreement to answer a read or a write (rule 3).
   var asksBackup = true
-  /// Whether the view server changes a view only to replace failed servers by live ones. Progress needs that.
+  /// Whether the view server changes views only to replace failed servers with live ones. Liveness requires this.
   var detectsFailures = false
 
   typealias Server = ID<Servers, servers>
@@ -34,7 +35,7 @@ struct PrimaryBackup<let servers: Int>: Specification {
   struct State: Variables {
     var current = View()
     var isAcknowledged = true
-    /// The view that each server has heard of last.
+    /// The most recent view that each server has learned of.
     var view = Server.Map(View())
     /// The servers that have all writes that clients know of.
     var upToDate = Server.Set.all
@@ -59,7 +60,7 @@ struct PrimaryBackup<let servers: Int>: Specification {
     Action("Write", for: Server.self) { s, i in
       answers(s, i)
     } then: { s, i in
-      // Any server that does not get this write is behind from now on.
+      // Any server that misses this write becomes out of date.
       s.upToDate.formIntersection(Server.Set { j in j == i || j == s.view[i].backup && s.view[j] == s.view[i] })
     }
 

@@ -1,16 +1,17 @@
 import DistCheck
 
-/// The prisoners and the two switches: prisoners are led one by one, in any order, into a room with two switches, and
-/// each has to flip exactly one of them. Once one of them claims, rightly, that all have been there, they go free. They
-/// may agree on a strategy beforehand, and cannot talk afterwards; they do not know the initial positions of the
-/// switches.
+/// The puzzle of the prisoners and the two switches. Prisoners are led one at a time, in any order, into a room with
+/// two switches, and must flip exactly one switch on each visit. They all go free once one of them correctly announces
+/// that everyone has visited the room. They may agree on a strategy beforehand, but cannot talk afterwards, and they do
+/// not know the initial positions of the switches.
 ///
-/// The strategy: one prisoner is the counter. Every other prisoner moves switch A up the first two times that he finds
-/// it down, and otherwise flips B. Only the counter moves A down, and he counts how many times.
+/// The solution is to appoint one prisoner as the counter. Each of the others moves switch A up the first two times he
+/// finds it down, and otherwise flips B. Only the counter moves A down, and he counts how often he has done so.
 ///
 /// This follows Lamport's module `Prisoners`. We use the same actions and names.
 ///
-/// Assumptions: every prisoner is led into the room infinitely often. No bounds are needed.
+/// Assumptions: every prisoner is led into the room infinitely often. The state space is finite without any
+/// extra bounds.
 struct Prisoners<let others: Int>: Specification {
   enum OtherPrisoners {}
   /// A prisoner other than the counter.

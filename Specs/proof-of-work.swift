@@ -1,14 +1,15 @@
 import DistCheck
 
-/// A double spend: an attacker mines a chain of his own, and wins if it catches up after the seller has seen enough
-/// confirmations.
+/// A double-spend attack: the attacker mines a private chain, and succeeds if it catches up with the honest chain after
+/// the seller has seen enough confirmations.
 ///
-/// Nakamoto's whitepaper computes the odds as if the honest blocks took exactly their mean time. Grunspan and Pérez-Marco
-/// ("Double Spend Races", 2017) describe and correct that: a seller needs more confirmations than the whitepaper says.
+/// Nakamoto's whitepaper computes the probability of success by assuming that honest blocks take exactly the average
+/// time to mine. Grunspan and Pérez-Marco ("Double Spend Races", 2017) describe and correct this approximation, showing
+/// that a seller needs more confirmations than the whitepaper suggests.
 ///
-/// Assumptions: both chains begin at the fork, a chain of equal length wins, and blocks spread at once. The attacker
-/// gives up when he is far behind, which keeps the states finite. ``LongestChain`` has the protocol, with its blocks
-/// and forks.
+/// Assumptions: both chains start at the fork, the attacker wins ties, and blocks propagate instantly. To keep the
+/// state space finite, the attacker gives up once he falls far behind. ``LongestChain`` models the protocol itself,
+/// including blocks and forks.
 struct DoubleSpend: Specification {
   /// The attacker's share of the mining power.
   var attacker: Fraction = 3 / 10
@@ -58,18 +59,18 @@ struct DoubleSpend: Specification {
   }
 }
 
-/// Selfish mining: a pool hides its blocks, and publishes them only to make honest blocks worthless. With more than a third
-/// of the mining power, it gets more than its share of the chain, even if no other miner takes its side in a tie.
+/// Selfish mining: a pool withholds its blocks, and publishes them only to orphan honest blocks. With more than a third
+/// of the mining power, it earns more than its fair share of the chain, even if no other miner sides with it in a tie.
 ///
-/// The strategy of Eyal and Sirer (2014). This file follows descriptions by others: Keller's "Generalizing Selfish Mining's
-/// Gamma" for ties, and a formalisation on prove2.me for the threshold. To keep the states finite, the pool publishes a
-/// block when its lead would pass a limit.
+/// The strategy is due to Eyal and Sirer (2014). This file follows secondary sources: Keller's "Generalizing Selfish
+/// Mining's Gamma" for ties, and a formalisation on prove2.me for the threshold. To keep the state space finite, the
+/// pool publishes a block whenever its lead would exceed a limit.
 ///
 ///     distcheck Specs/proof-of-work.swift --model "a third" -D pool=0.1,0.2,0.3,0.4,0.45 -D ties=0,1/2,1 --plot selfish.svg
 struct SelfishMining: Specification {
   /// The pool's share of the mining power, α.
   var pool: Fraction = 1 / 3
-  /// The share of the others that build on the pool's block in a tie, γ.
+  /// The fraction of the other miners that build on the pool's block in a tie, γ.
   var ties: Fraction = 0
   var longestLead = 10
 

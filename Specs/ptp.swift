@@ -1,28 +1,27 @@
 import DistCheck
 
-/// The Precision Time Protocol sets a clock exactly, if the path is equally long in both directions. If it is not, the
-/// clock is wrong by half the difference, and no message shows that.
+/// The Precision Time Protocol sets a clock exactly, provided that the path delay is the same in both directions.
+/// Otherwise the clock is off by half the difference, and the protocol cannot detect the error.
 ///
-/// The protocol of IEEE 1588, as implemented in linuxptp (`port.c` and `tsproc.c`): a two-step clock with the delay
+/// This follows IEEE 1588 as implemented in linuxptp (`port.c` and `tsproc.c`), using a two-step clock and the delay
 /// request-response mechanism.
 ///
-/// The master sends Sync at t1, which arrives at t2. The slave sends Delay_Req at t3, which arrives at t4. The hardware
-/// takes these timestamps as the messages pass, so the master reports t1 and t4 afterwards, in Follow_Up and
-/// Delay_Resp. A switch that is a *transparent clock* adds the time for which it has queued a message to the message's
-/// correction field. Without that time:
+/// The master sends Sync at t1, and it arrives at t2. The slave sends Delay_Req at t3, and it arrives at t4. Messages
+/// are timestamped in hardware as they pass through, so the master reports t1 and t4 afterwards, in Follow_Up and
+/// Delay_Resp. A switch that acts as a *transparent clock* adds each message's queueing delay to its correction field.
+/// After subtracting these corrections, the slave computes:
 /// - meanPathDelay = ((t2 − t1) + (t4 − t3)) / 2;
 /// - offsetFromMaster = (t2 − t1) − meanPathDelay − delayAsymmetry.
 ///
 /// The protocol cannot measure `delayAsymmetry`. An operator has to find it by other means, and configure it.
 ///
-/// Assumptions: both clocks run at the same rate, and the cables do not change. Follow_Up and Delay_Resp take any time,
-/// and overtake each other. The slave steps its clock. Not modelled: the choice of the master, and the servo that
-/// adjusts the frequency. Bounds: two of each message, and one switch, which queues a message for two ticks or not at
-/// all.
+/// Assumptions: both clocks run at the same rate, and cable delays are constant. Follow_Up and Delay_Resp can be
+/// arbitrarily delayed and reordered. The slave steps its clock. Not modelled: master selection, and the servo that
+/// adjusts the frequency. Bounds: two messages of each type, and one switch with a queueing delay of zero or two ticks.
 ///
-/// ``ClockDrift`` bounds the error between two synchronizations if the rates differ.
+/// For clocks that run at different rates, ``ClockDrift`` bounds the error that builds up between synchronizations.
 struct PrecisionTimeProtocol: Specification {
-  /// How many ticks the cables take in each direction. The sum is even, so that nothing is rounded.
+  /// The cable delay in each direction, in ticks. The sum is even, to avoid rounding.
   var toSlave = 2
   var toMaster = 2
   /// The configured asymmetry: how much longer the path from the master is than the mean of both directions.
@@ -135,10 +134,10 @@ struct PrecisionTimeProtocol: Specification {
       "asymmetric paths, off by half the difference",
       PrecisionTimeProtocol(toSlave: 3, toMaster: 1, claimsExactness: false))
     Model("asymmetric paths, calibrated", PrecisionTimeProtocol(toSlave: 3, toMaster: 1, delayAsymmetry: 1))
-    // A queue in one direction is an asymmetry too, and no constant makes up for it.
+    // Queueing in one direction also makes the path asymmetric, and no constant can compensate for it.
     Model("an ordinary switch", PrecisionTimeProtocol(isTransparent: false)).refutes("the slave has the master's time")
 
-    // The slave sees the same timestamps in both scenarios. So no formula is right in both.
+    // The slave sees the same timestamps in both scenarios, so no formula can be correct for both.
     for (name, toSlave, error) in [("a clock that is ahead", 2, 1), ("a longer way from the master", 3, 0)] {
       Scenario(name, PrecisionTimeProtocol(toSlave: toSlave, toMaster: 4 - toSlave, claimsExactness: false)) {
         Check("the slave is ahead by \(error)") { s in s.error == error }

@@ -1,17 +1,17 @@
 import DistCheck
 
-/// A queue with room for two requests, in front of a server. What happens to a request that finds the queue full?
+/// A server with a queue that holds two requests. There are three ways to handle a request when the queue is full:
 ///
 /// - Drop: the request is lost, and its client waits forever.
-/// - Retry: the client tries again. Others can take the free place before it each time.
-/// - Block: the client waits in line for a free place. Every request is served.
+/// - Retry: the client tries again, but other clients may beat it to the free slot every time.
+/// - Block: the client waits in line for a free slot, so every request is eventually served.
 ///
-/// Blocking has its own danger, known from thread pools and actors. While the server works on a request, it puts a
-/// follow-up request into its own queue. If the queue is full, the server waits for room, but only the server makes
-/// room. A larger queue would prevent this deadlock.
+/// Blocking carries a risk of its own, familiar from thread pools and actor systems. Suppose that the server adds a
+/// follow-up request to its own queue while handling a request. If the queue is full, the server blocks waiting for
+/// space that only it can free. A larger queue would prevent this deadlock.
 ///
-/// Assumptions: the server and the clients do not fail. A client sends a request when it has the answer to its last
-/// one. No bounds are needed.
+/// Assumptions: neither the server nor the clients fail. Each client waits for a reply before sending its next request.
+/// The state space is finite without any extra bounds.
 struct BoundedQueue<let clients: Int>: Specification {
   enum Overflow: Enumeration { case drop, retry, block }
 
@@ -100,7 +100,7 @@ struct BoundedQueue<let clients: Int>: Specification {
     Model("retry, everybody is lucky at some time", BoundedQueue<3>(overflow: .retry))
       .fairness(.strong.each, of: "Retry")
     Model("block, the server waits for itself", BoundedQueue<3>(hasFollowUps: true)).expects(.deadlocks)
-    // The queue has a place for each client, so a follow-up always finds room.
+    // The queue has one slot per client, so there is always room for a follow-up request.
     Model("block, room for all", BoundedQueue<2>(hasFollowUps: true))
     // The order of the line matters only if two clients can be blocked.
     Model("block, two clients in line", BoundedQueue<4>())

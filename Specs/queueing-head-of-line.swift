@@ -1,20 +1,21 @@
 import DistCheck
 
-/// Head-of-line blocking: packets for two outputs wait in one buffer, and output 0 is stuck. Does that hold up the
-/// packets for output 1?
+/// Head-of-line blocking: packets for two outputs share one buffer. If output 0 stalls, are the packets for output 1
+/// held up too?
 ///
-/// This is the input buffer of a switch, as described in Wikipedia's article "Head-of-line blocking". The same happens
-/// to requests on one connection, and to jobs in one queue.
+/// This models the input buffer of a switch, as described in Wikipedia's article "Head-of-line blocking". The same
+/// problem affects requests that share a connection and jobs that share a queue.
 ///
-/// If packets depart in the order in which they came, the first one for output 0 blocks all behind it. So packets have
-/// to overtake those for the other output. That is not enough: eventually packets for output 0 fill the buffer, and
-/// there is no room for others. So each output needs a part of the buffer for itself.
+/// In a FIFO buffer, the first packet for output 0 blocks everything behind it, so packets must be allowed to overtake
+/// those bound for the other output. Even that is not enough, because packets for output 0 eventually fill the whole
+/// buffer. Each output also needs its own reserved buffer space.
 ///
-/// Assumptions: output 1 works, and packets for both outputs come repeatedly. No bounds are needed.
+/// Assumptions: output 1 keeps working, and packets keep arriving for both outputs. The state space is finite without
+/// any extra bounds.
 struct HeadOfLineBlocking: Specification {
   /// Whether a packet can overtake those for the other output.
   var overtakes = true
-  /// Whether each output has a part of the buffer for itself: room for two packets.
+  /// Whether each output has buffer space reserved for two packets.
   var reservesRoom = true
 
   enum Outputs {}

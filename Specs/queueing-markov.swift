@@ -1,13 +1,14 @@
 import DistCheck
 
-/// The queue M/M/c/K: jobs arrive at random, c servers work on them, and a job that finds K others is lost.
+/// The M/M/c/K queue: jobs arrive at random and are handled by c servers. A job is dropped if K are already present.
 ///
-/// With one server and a large buffer, the time in the system is the service time divided by (1 - utilisation). So it
-/// doubles from 80 % to 90 %, and again to 95 %. With no room to wait, the share of lost jobs is Erlang's B formula.
-/// With unlimited room, the share of jobs that have to wait is his C formula.
+/// With one server and a large buffer, the time in the system is the service time divided by (1 - utilisation). It
+/// doubles as utilisation rises from 80 % to 90 %, and doubles again at 95 %. With no buffer, the Erlang B formula
+/// gives the fraction of jobs that are dropped. With an unlimited buffer, the Erlang C formula gives the fraction that
+/// have to wait.
 ///
-/// Assumptions: arrivals are a Poisson process, and service times are exponential. An arrival therefore sees each state
-/// as often as the queue is in it.
+/// Assumptions: arrivals follow a Poisson process, and service times are exponentially distributed. The probability
+/// that an arriving job sees a given state therefore equals the fraction of time that the queue spends in that state.
 ///
 ///     distcheck Specs/queueing-markov.swift -D service=1 -D room=200 -D arrival=0.1,0.3,0.5,0.6,0.7,0.8,0.85,0.9,0.95 --plot load.svg
 struct MarkovQueue: Specification {
@@ -55,7 +56,7 @@ struct MarkovQueue: Specification {
     Model("M/M/2/5", MarkovQueue(arrival: 3, servers: 2, room: 5)).expects("empty", is: 512 / 2855)
       .expects("jobs", is: 5727 / 2855).expects("time in the system", is: 1909 / 2612)
     Model("Erlang B", MarkovQueue(arrival: 3, service: 1, servers: 5, room: 5)).expects("full", is: 81 / 736)
-    // With unlimited room the probability is 81/343.
+    // With an unlimited buffer, the probability is 81/343.
     Model("Erlang C", MarkovQueue(arrival: 3, service: 1, servers: 5, room: 40))
       .expects("all servers busy", in: 0.2361515...0.2361517)
     Model("80 % utilisation", MarkovQueue(arrival: 0.8, service: 1, room: 60)).checking("time in the system")
@@ -66,8 +67,8 @@ struct MarkovQueue: Specification {
   }
 }
 
-/// The time that one job spends in the queue M/M/1/K, from its arrival in the steady state. Its mean is what Little's law
-/// gives, and its tail is much longer.
+/// The response time of a single job that arrives at an M/M/1/K queue in the steady state. The mean agrees with
+/// Little's law, but tail latencies are much higher.
 struct ResponseTime: Specification {
   var arrival: Fraction = 1
   var service: Fraction = 2

@@ -1,22 +1,23 @@
 import DistCheck
 
-/// A metastable failure: a service is overloaded for a moment, and stays overloaded when the cause is gone.
+/// A metastable failure: a brief disturbance overloads a service, and the overload persists after its cause has gone.
 ///
 /// The term is due to Bronson, Aghayev, Charapko and Zhu (2021). This file follows their definition as described in the
 /// article "Metastable Failures in the Wild", 2022.
 ///
-/// Clients send 2 requests a tick, and the server can answer 3. A client that has no answer by the end of the tick
-/// tries once more. The server does not know that, and answers the first attempt as well, though nobody waits for it. A
-/// pause of the server is the trigger: for a moment there are twice as many attempts, more than the server can answer.
-/// From then on it is busy with old attempts, all others come too late, and so clients keep trying twice. That is the
-/// sustaining effect.
+/// Clients send 2 requests per tick, and the server can handle 3. A client that gets no reply by the end of the tick
+/// retries once. The server is unaware of this, and still processes the abandoned first attempt. The trigger is a
+/// server pause, which briefly doubles the number of attempts and pushes the load above capacity. From then on, the
+/// server is so busy with stale attempts that every reply is late, and clients keep sending each request twice. This
+/// feedback loop is the sustaining effect.
 ///
 /// There are three ways to prevent it: disable retries, keep the load below half of the capacity, or let the server
 /// skip expired attempts.
 ///
-/// Assumptions: requests come evenly. The queue has room for 6 attempts. Others are refused, and not repeated.
+/// Assumptions: requests arrive at a constant rate. The queue holds 6 attempts. Any further attempts are rejected, and
+/// are not retried.
 struct MetastableFailure: Specification {
-  /// How many new requests there are in a tick.
+  /// The number of new requests per tick.
   var load = 2
   /// How many attempts the server can answer in a tick.
   var capacity = 3
@@ -49,7 +50,7 @@ struct MetastableFailure: Specification {
 
   var initial: Initial<State> { State(firstAttempts: Count(load)) }
 
-  /// The end of a tick: clients give up, and then there are new attempts.
+  /// At the end of a tick, waiting clients time out and new attempts arrive.
   func endTick(_ s: inout State) {
     let unanswered = s.firstAttempts.value
     s.late = Count(s.firstAttempts + s.secondAttempts)
@@ -65,7 +66,7 @@ struct MetastableFailure: Specification {
       for _ in 0..<capacity { s.answer() }
       endTick(&s)
     }
-    // A tick in which the server answers nobody.
+    // A tick during which the server is paused.
     Action("Pause", fault: .pause) { s in endTick(&s) }
   }
 

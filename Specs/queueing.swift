@@ -1,19 +1,20 @@
 import DistCheck
 
-/// Little's law: the mean number of customers in a system is their rate of arrival times the mean time that they spend
-/// there, L = λW.
+/// Little's law, L = λW: the mean number of customers in a system equals the arrival rate multiplied by the mean time
+/// that a customer spends in the system.
 ///
 /// Little's theorem (1961), as stated in Wikipedia's article "Little's law".
 ///
-/// Let N customers come and go within T ticks. L is the number of customers in the system, summed over all ticks,
-/// divided by T. λ is N / T. W is the sum of the times that customers spent there, divided by N. So the law says that
-/// the two sums are equal. That is true of every single run that ends with an empty system. The order of service, the
-/// number of servers and the distribution of arrivals do not matter.
+/// Suppose that N customers arrive and leave within T ticks, so that λ = N / T. L is the number of customers in the
+/// system, summed over all ticks and divided by T. W is the time spent in the system, summed over all customers and
+/// divided by N. The law therefore says that the two sums are equal. This holds for every run that ends with an empty
+/// system, regardless of the service order, the number of servers or the arrival distribution.
 ///
-/// Both sums have to count the same customers. If a statistic of response times leaves out requests that timed out, its
-/// mean is too low. The law reveals that, because the number of requests in the system is easy to measure.
+/// Both sums must cover the same customers. For example, a response time metric that excludes timed-out
+/// requests underestimates the mean. The law exposes this error, because the number of requests in the system
+/// is easy to measure.
 ///
-/// Bounds: each customer comes once, and time is finite.
+/// Bounds: each customer arrives once, and time is finite.
 struct LittlesLaw<let customers: Int>: Specification {
   /// Whether the sum of times includes customers who give up before they are served.
   var countsWhoGiveUp = true
@@ -31,7 +32,7 @@ struct LittlesLaw<let customers: Int>: Specification {
     var arrival = Customer.Map<Time?>(nil)
     /// The number of customers in the system, summed over all ticks.
     var sumOfNumbers: Sum = 0
-    /// The times that customers have spent there, summed over all who have left.
+    /// The time spent in the system, summed over all customers who have left.
     var sumOfTimes: Sum = 0
 
     var count: Int { arrival.count { $0 != nil } }
@@ -84,7 +85,7 @@ struct LittlesLaw<let customers: Int>: Specification {
     Model("three customers", LittlesLaw<3>())
       .expects(.holds, distinctStates: 1_885, generatedStates: 7_750, depth: 11)
     Model("those who give up are not counted", LittlesLaw<3>(countsWhoGiveUp: false)).expects(.violates("Little's law"))
-    // A customer who is still there has added to the first sum, but not yet to the second.
+    // A customer who is still in the system counts towards the first sum, but not yet towards the second.
     Model("the system is not empty", LittlesLaw<3>(endsEmpty: false)).expects(.violates("Little's law"))
   }
 }

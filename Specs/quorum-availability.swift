@@ -41,10 +41,10 @@ struct QuorumAvailability: Specification {
       .expects("time to the first outage", is: 52 / 3)
     Model("three of five", QuorumAvailability(replicas: 5)).expects("unavailable", is: 0.0000098506)
     Model("three of four", QuorumAvailability(replicas: 4)).expects("unavailable", is: 0.00059203)
-    // From the balance equations: 99 (k + 1) p(k + 1) = (3 - k) p(k) + (p(0) + … + p(k)) / 10, where k replicas are down.
+    // With k replicas down, the balance equation is 99 (k + 1) p(k + 1) = (3 - k) p(k) + (p(0) + … + p(k)) / 10.
     Model("shared outages", QuorumAvailability(shared: 1 / 10)).expects("unavailable", is: 209497 / 182151697)
     Model("all of three", QuorumAvailability(quorum: 3)).expects("unavailable", is: 0.029701)
-    // Two replicas fail twice as often as one, and their majority needs both.
+    // A pair of replicas sees twice as many failures as a single replica, and a majority requires both to be up.
     Model("a second replica helps", QuorumAvailability(replicas: 2)).expects("unavailable", atMost: 0.01)
       .expects(.violates("unavailable"))
     Model("failures are independent", QuorumAvailability(replicas: 5, shared: 1 / 10)).expects(

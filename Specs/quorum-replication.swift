@@ -1,24 +1,24 @@
 import DistCheck
 
-/// Replication without a leader, as in Dynamo: what quorums promise, and what they do not.
+/// Dynamo-style leaderless replication: what quorums do and do not guarantee.
 ///
-/// DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007. N nodes keep copies of a value. A write
-/// is acknowledged when W of them have it, and a read returns the newest of R copies. If R + W > N, each read asks a
-/// node that has the latest acknowledged write. (Gifford, "Weighted Voting for Replicated Data", 1979.) That guarantees
-/// less than it seems:
-/// - While a write is in progress, one read may see it and the next one may not. Read repair gives what a read has
-///   found to nodes with an older copy. In Dynamo that is after the read has returned, which is too late for the next
-///   read. In Cassandra a read waits for the repair. Then reads do not go back in time, if any two of them share a
-///   node.
-/// - A sloppy quorum asks a stand-in in place of a node that is down. So a read can miss a write, because it asks other
-///   nodes than the write did. Later the stand-in hands over the writes that it took (hinted handoff).
+/// DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007. A value is replicated on N nodes. A
+/// write is acknowledged once W of them have stored it, and a read returns the newest of R copies. If R + W > N, every
+/// read contacts at least one node that holds the latest acknowledged write (Gifford, "Weighted Voting for Replicated
+/// Data", 1979). This guarantee is weaker than it appears:
+/// - While a write is in progress, one read may see it and a later read may miss it. Read repair writes the result
+///   of a read back to any stale nodes. Dynamo does this after the read has returned, which is too late for the
+///   next read. Cassandra waits for the repair before returning, so reads never go back in time as long as any two
+///   read quorums overlap.
+/// - A sloppy quorum replaces an unavailable node with a stand-in. A read can then miss a write, because the two
+///   operations may contact different nodes. The stand-in later forwards the writes that it accepted (hinted handoff).
 ///
-/// Assumptions: a node that crashes keeps its copy and comes back. Messages can be slow or lost. A read is one step:
-/// copies only get newer, so slow answers would not make it miss more.
+/// Assumptions: a crashed node keeps its copy and later recovers. Messages can be delayed or lost. A read is one atomic
+/// step, because copies only ever get newer and so a slower read would not be any more stale.
 ///
-/// A single client writes, and the number of its writes is bounded. ``MultiLeaderReplication`` has concurrent writes.
+/// A single client makes a bounded number of writes. For concurrent writes, see ``MultiLeaderReplication``.
 struct QuorumReplication<let nodes: Int>: Specification {
-  /// How many nodes keep the value, N in the paper. They are the first ones, and all others are stand-ins.
+  /// The replication factor, called N in the paper. The first N nodes are replicas, and the rest are stand-ins.
   var replicas = 3
   /// The sizes of the read and write quorums, called R and W in the paper.
   var readQuorum = 2
@@ -34,13 +34,13 @@ struct QuorumReplication<let nodes: Int>: Specification {
   enum ReadRepair: Enumeration { case none, background, blocking }
 
   typealias Node = ID<Nodes, nodes>
-  /// Each write makes a new version. Version 0 was there before the first.
+  /// Each write creates a new version. Version 0 is the initial value.
   typealias Version = Bounded<0, 2>
 
   struct State: Variables {
     var copy = Node.Map<Version>(0)
     var down = Node.Set()
-    /// The latest write, and the latest of those that were acknowledged.
+    /// The latest write, and the latest acknowledged write.
     var written: Version = 0
     var acknowledged: Version = 0
 
@@ -70,7 +70,7 @@ struct QuorumReplication<let nodes: Int>: Specification {
     } then: { s in
       s.written += 1
     }
-    // A write reaches a node, however late.
+    // A write reaches a node after an arbitrary delay.
     Action("Store", for: Node.self, Version.self) { s, n, v in
       isAsked(s, n) && s.copy[n] < v && v <= s.written
     } then: { s, n, v in
@@ -97,7 +97,7 @@ struct QuorumReplication<let nodes: Int>: Specification {
         s.copy[n] = s.read
       }
     }
-    // In the paper, a hint says who should have the write. Here that is any replica that lacks it.
+    // In the paper, a hint names the intended recipient. Here, the write can go to any replica that lacks it.
     if isSloppy && hasHintedHandoff {
       Action("HandOff", for: Node.self, Node.self, fairness: .weak) { s, standIn, n in
         !isReplica(standIn) && isReplica(n) && s.down.isDisjoint(with: [standIn, n]) && s.copy[n] < s.copy[standIn]

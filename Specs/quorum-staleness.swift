@@ -1,13 +1,13 @@
 import DistCheck
 
-/// How stale the reads of partial quorums are. If R + W ≤ N, a read can miss the latest write, but it seldom misses many.
+/// Read staleness with partial quorums. If R + W ≤ N, a read can miss the latest write, but is rarely far behind.
 ///
-/// Bailis, Venkataraman, Franklin, Hellerstein and Stoica (2012) call this probabilistically bounded staleness. This file
-/// follows their abstract, and the summary in Colyer's blog The Morning Paper. Under the assumptions below, a read misses
-/// the last k writes with the k-th power of the probability that it misses one.
+/// Bailis, Venkataraman, Franklin, Hellerstein and Stoica (2012) call this probabilistically bounded staleness. This
+/// file follows their abstract and the summary on Colyer's blog, The Morning Paper. Under the assumptions below, if a
+/// read misses one write with probability p, it misses the last k writes with probability pᵏ.
 ///
-/// Assumptions: quorums are drawn uniformly, and a write never spreads beyond its quorum. ``QuorumRace`` lets it
-/// spread.
+/// Assumptions: quorums are chosen uniformly at random, and a write never propagates beyond its quorum. ``QuorumRace``
+/// models that propagation.
 struct PartialQuorums<let replicas: Int>: Specification {
   var readQuorum = 1
   var writeQuorum = 1
@@ -64,11 +64,11 @@ struct PartialQuorums<let replicas: Int>: Specification {
   }
 }
 
-/// Staleness in time: a race between a write and a later read, on three replicas. The write goes to all, and returns after
-/// some acknowledgements. The read goes to all, and returns the first response.
+/// Time-based staleness: a race between a write and a later read on three replicas. Both are sent to every replica. The
+/// write returns after a given number of acknowledgements, and the read returns the first response.
 ///
-/// Assumptions: a write takes 1 to 6 ticks to a replica, and every other message 1 or 2. If two responses arrive
-/// together, the lower-numbered replica's is used.
+/// Assumptions: a write takes 1 to 6 ticks to reach a replica, and all other messages take 1 or 2 ticks. If two
+/// responses arrive together, the read uses the one from the lower-numbered replica.
 struct QuorumRace: Specification {
   var writeQuorum = 1
   /// The number of ticks between the end of the write and the start of the read.
@@ -78,7 +78,7 @@ struct QuorumRace: Specification {
 
   struct State: Variables {
     var chance = Chance()
-    /// For how many ticks after the end of the write each replica still lacks it.
+    /// The number of ticks between the write returning and its arrival at each replica.
     var lag: Replica.Map<Bounded<0, 6>>?
     var isStale: Bool?
   }

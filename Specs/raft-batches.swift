@@ -6,27 +6,27 @@ import DistCheck
 /// Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), 2014, section 5.3 and
 /// figures 7 and 8.
 ///
-/// A request of several entries can overlap the follower's log: some of its entries are there already, one may
-/// conflict, and the log may go on beyond them. The follower deletes only from the first conflict on. It commits only
-/// up to the last entry of the request, since it knows nothing about what follows.
+/// A batch can overlap the follower's log: some entries may already be present, one may conflict, and the log may
+/// extend past the end of the batch. The follower truncates its log only at the first conflict. It commits no further
+/// than the last entry in the request, because it cannot tell whether any later entries match the leader's log.
 ///
-/// A leader here may send any part of its log at any time. That includes every way to keep `nextIndex`: backing up by
-/// one entry or by a whole term, limiting the size of a request, and sending the next one before the reply. So there is
-/// no `nextIndex`, and a refusal needs no reply.
+/// In this model, a leader may send any part of its log at any time. This covers every strategy for managing
+/// `nextIndex`, including backing up by one entry or a whole term, limiting the batch size, and pipelining requests.
+/// The model therefore needs neither `nextIndex` nor replies to rejected requests.
 ///
-/// ``RaftCluster``, below, has the state, the rules for elections, clients and commitment, and the assumptions. No server
-/// restarts here: ``Raft`` has restarts, and the messages of elections.
+/// ``RaftCluster``, below, defines the state and the rules for elections, client requests and commitment, and lists the
+/// assumptions. Servers never restart here; see ``Raft`` for restarts and election messages.
 struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   var maxTerm = 2
   /// The maximum length of a log.
   var maxEntries = 2
-  /// How many messages can be in flight at once. With a single one there is no reordering.
+  /// How many messages can be in flight at once. With only one, there is no reordering.
   var maxMessages = 1
-  /// Whether a follower commits no further than the request reaches, rather than as far as its own log does.
+  /// Whether a follower caps its commit index at the end of the request, rather than at the end of its own log.
   var commitsOnlyWhatMatches = true
-  /// Whether a leader counts replicas only for entries of its own term (section 5.4.2).
+  /// Whether a leader counts replicas only for entries from its own term (section 5.4.2).
   var commitsOnlyOwnTerm = true
-  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop permanently at any time. If any are listed, the rest must still make progress.
   var failing = Server.Set()
 
   typealias Server = ID<Servers, servers>
@@ -128,7 +128,7 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     Model("three entries", RaftBatches<3, 3>(maxEntries: 3)).symmetric().nightly()
     Model("two terms, reordered", RaftBatches<3, 3>(maxMessages: 2)).symmetric().nightly()
 
-    // The follower has an entry of a deposed leader. A heartbeat that matches before this entry commits it.
+    // The follower holds an entry from a deposed leader, and commits it when a heartbeat matches an earlier index.
     Model("commits to the end of its log", RaftBatches<3, 3>(commitsOnlyWhatMatches: false)).symmetric()
       .expects(.violates("state machine safety"))
 
@@ -137,7 +137,7 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     RaftFigures.figure8("figure 8, committed", .committed)
     RaftFigures.figure8("figure 8, committed too early", .committedTooEarly).refutes("leader completeness")
 
-    // A message to a server that has stopped is lost eventually, which makes room for the next.
+    // A message to a stopped server is eventually dropped, which makes room for the next message.
     Model("one of three stops", RaftBatches<3, 3>(maxEntries: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("one of three stops, two entries", RaftBatches<3, 3>(maxTerm: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("two of three stop", RaftBatches<3, 3>(maxTerm: 1, maxEntries: 1, failing: [0, 1]))
@@ -145,11 +145,11 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   }
 }
 
-/// The state and rules that ``RaftBatches`` and ``RaftSnapshots`` share, however a server stores its log.
+/// The state and rules shared by ``RaftBatches`` and ``RaftSnapshots``, independent of how the log is stored.
 ///
-/// Assumptions: messages are lost, and reordered if several are in flight; a request that is sent again stands for a
-/// duplicate. An election is a single step of a majority. An entry is represented by its term alone. Guards bound the
-/// terms, the logs and the messages in flight.
+/// Assumptions: messages can be lost, and can be reordered if several are in flight. Duplication is modelled by
+/// resending a request. An election is one atomic step involving a majority. An entry is represented by its term alone.
+/// Guards bound the terms, the logs and the messages in flight.
 struct RaftCluster<let servers: Int, let capacity: Int, let terms: Int, Stored: RaftLog, Message: BitwiseCopyable>
 where Stored.Entry == Bounded<0, terms>, Stored.Whole == Log<capacity, Bounded<0, terms>> {
   var maxTerm: Int
@@ -182,8 +182,8 @@ where Stored.Entry == Bounded<0, terms>, Stored.Whole == Log<capacity, Bounded<0
     }
   }
 
-  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
-  /// Fairness is strong, since messages are lost and compete for room in the network.
+  /// Fairness applies only to survivors, so a failing server can stop at any point.
+  /// Strong fairness is needed because messages can be lost and compete for network capacity.
   var fairness: Fairness { failing.isEmpty ? .none : .strong.each }
   var survivors: Server.Set { failing.complement }
 
@@ -211,7 +211,7 @@ where Stored.Entry == Bounded<0, terms>, Stored.Whole == Log<capacity, Bounded<0
     .fair(for: Server.self) { _, i in survivors.contains(i) }
   }
 
-  /// Leader i commits the entries up to n, which a majority has.
+  /// Leader i commits the entries up to index n once a majority has stored them.
   @inline(__always)
   func commit(onlyOwnTerm: Bool = true, advance: @escaping (inout State, Server, Index) -> Void) -> Action<State> {
     Action("Commit", for: Server.self, Index.self, fairness: fairness) { s, i, n in
@@ -274,8 +274,9 @@ enum RaftFigures {
     return followers.flatMap { j in ["AppendEntries(s\(i), s\(j), \(range))", "HandleRequest", "HandleSuccess"] }
   }
 
-  /// How the logs of figure 7 can come about, and how the leader of term 8 repairs them. That leader is s0, and the
-  /// followers (a) to (f) are s1 to s6. The paper tells only the history of (f); the others are one possibility.
+  /// A history that produces the logs in figure 7, after which the leader of term 8 repairs them. The leader is
+  /// s0, and followers (a) to (f) are s1 to s6. The paper gives a history only for (f); the rest is one
+  /// possible reconstruction.
   static var figure7: Model {
     Scenario("figure 7", RaftBatches<7, 12>(maxTerm: 8, maxEntries: 12)) {
       for step in lead(0, by: [1, 2, 3], appending: 3) + copy(1...3, from: 0, to: 1, 2, 3, 4, 5, 6) { step }
@@ -296,7 +297,7 @@ enum RaftFigures {
         [1, 1, 1, 4, 4, 4, 4],
         [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3])
 
-      // The leader backs up until the follower no longer refuses, and that one request repairs the whole log.
+      // The leader backs up until the follower accepts a request, and that single request repairs the whole log.
       "ClientRequest(s0)"
       for (j, agreed) in [(1, 9), (2, 4), (3, 10), (4, 10), (5, 5), (6, 3)] {
         for previous in (agreed + 1..<11).reversed() {

@@ -1,23 +1,24 @@
 import DistCheck
 
-/// Raft with a disk: term, vote and entries are written one by one, and a crash loses what was not synced.
+/// Raft with explicit disk writes: the term, vote and entries are written separately, and a crash loses unsynced data.
 ///
-/// Ongaro, "Consensus: Bridging Theory and Practice", 2014: section 3.8 says what a server persists, and section 10.2.1
-/// lets a leader send an entry before its own disk has it. As in hashicorp/raft, the term and the vote are three keys.
+/// Ongaro, "Consensus: Bridging Theory and Practice", 2014. Section 3.8 describes the persistent state, and section
+/// 10.2.1 allows a leader to send an entry before writing it to its own disk. As in hashicorp/raft, the term and the
+/// vote are stored under three separate keys.
 ///
-/// A handler only lists its writes, syncs and replies. The server then performs them in that order, and can crash
-/// between any two.
+/// A handler just queues up its writes, syncs and replies. The server then performs these operations in order, and can
+/// crash between any two of them.
 ///
-/// Assumptions: a single write is atomic, and a sync does not lie. Before a sync, the keys and the log reach the disk
-/// in any order, or not at all. Messages are lost. Progress also needs timeouts that do not compete, at most one crash,
-/// and that a message which is sent repeatedly arrives eventually.
+/// Assumptions: each write is atomic, and synced data is durable. Until a sync, the keys and the log may reach the disk
+/// in any order, or not at all. Messages can be lost. For liveness, we also assume that timeouts do not compete, that
+/// there is at most one crash, and that a message sent repeatedly is eventually delivered.
 ///
-/// Bounds: terms, one entry in each term, and one message in flight. While a server works through its list, the others
-/// wait, since they cannot see its disk. A request carries the leader's whole log, and refusals are not sent: ``Raft``
-/// has the consistency check and reordered messages.
+/// Bounds: a limited number of terms, one entry per term, and one message in flight. While a server performs its queued
+/// operations, the others wait, since they cannot observe its disk anyway. Each request carries the leader's whole log,
+/// and rejections are not sent. See ``Raft`` for the consistency check and message reordering.
 struct RaftDisk<let servers: Int>: Specification {
   var maxTerm = 2
-  /// How many servers may stop forever, at any moment.
+  /// How many servers may stop permanently at any time.
   var maxStopped = 0
   /// Whether a timeout waits until an election is needed. Only then must an election succeed.
   var isCalm = false
@@ -110,7 +111,7 @@ struct RaftDisk<let servers: Int>: Specification {
       memory[i] = Memory()
     }
 
-    /// A vote that is on record is granted again, without another look at the logs.
+    /// A vote that has already been recorded is granted again without comparing the logs.
     func grants(_ i: Server, to j: Server, with other: Entries) -> Bool {
       if let votedFor = disk[i].content.votedFor { return votedFor == j }
       return isUpToDate(other, for: i)
@@ -121,7 +122,8 @@ struct RaftDisk<let servers: Int>: Specification {
     }
   }
 
-  /// The second write makes the vote count. In the other order, a crash leaves the new term with the old candidate.
+  /// The vote takes effect with the second write. If the order were reversed, a crash could pair the new term with the
+  /// old candidate.
   func persistVote(_ s: inout State, _ i: Server, for j: Server, in term: Term) {
     if writesCandidateFirst { s.persist(i, .writeCandidate(j)) }
     s.persist(i, .writeVoteTerm(term))
@@ -164,7 +166,7 @@ struct RaftDisk<let servers: Int>: Specification {
       s.plan(m.to, .grant(to: m.from))
     }
 
-    /// With the votes of a majority, a candidate becomes the leader. It appends an entry, and does not wait for its disk.
+    /// A candidate with a majority of votes becomes the leader, and appends an entry without waiting for its disk.
     Action("HandleVote", receiving: \.network, fairness: .strong.each) { s, m in
       s.takes(m, .vote)
     } then: { s, m in
@@ -199,7 +201,7 @@ struct RaftDisk<let servers: Int>: Specification {
       if s.leads(m.to) { s.memory[m.to].matchIndex[m.from] = m.matchIndex }
     }
 
-    /// A leader counts itself only for what its own disk has. Its last entry is always of its own term.
+    /// A leader counts itself only for entries that are on its own disk. Its last entry is always from its own term.
     Action("Commit", for: Server.self, fairness: .strong.each) { s, i in
       var stored = s.memory[i].matchIndex
       stored[i] = Index(s.disk[i].synced.log.count)
@@ -264,8 +266,8 @@ struct RaftDisk<let servers: Int>: Specification {
     Action("Lose", losing: \.network)
   }
 
-  /// Whether all is quiet, server i has the best log and the latest term, and there is no leader and no candidate.
-  /// With one crash, such a server wins at its first attempt. ``Raft`` has the split votes.
+  /// Whether the cluster is idle, with no leader or candidate, and server i has the most up-to-date log and the latest
+  /// term. With one crash, such a server wins at its first attempt. See ``Raft`` for split votes.
   func isDue(_ s: State, _ i: Server) -> Bool {
     s.network.isEmpty
       && s.up.allSatisfy { j in
@@ -291,7 +293,7 @@ struct RaftDisk<let servers: Int>: Specification {
     }
 
     Lemmas {
-      /// Until a server goes on to a later term, a crash cannot take back what it has said.
+      /// Whatever a server has told the others remains true across crashes, until it moves to a later term.
       Always("what is promised is on disk") { s in
         s.network.allSatisfy { m in
           let stored = s.disk[m.from].synced

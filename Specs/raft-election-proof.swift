@@ -6,8 +6,8 @@ import DistCheck
 /// distcheck prove Specs/raft-election-proof.swift --any-size
 /// ```
 ///
-/// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014, section 5.2. There are no logs: the
-/// test of a candidate's log only withholds votes, and a server here may always withhold its vote.
+/// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014, section 5.2. Logs are omitted,
+/// because checking a candidate's log can only make a server withhold its vote, which it is always free to do here.
 ///
 /// Assumptions: messages can be lost, delayed, reordered and duplicated. The term and the vote survive a restart.
 struct RaftElectionProof<let servers: Int, let maxTerm: Int>: Specification {

@@ -2,23 +2,23 @@ import DistCheck
 
 /// Raft's elections with unbounded terms. This shows when a leader is elected, and how votes can be split forever.
 ///
-/// Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), 2014, sections 5.2 and 5.6;
-/// Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 3. Actions are named as in ``Raft``, which has logs and
-/// messages as well, but bounded terms.
+/// Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), 2014, sections 5.2 and
+/// 5.6; Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 3. The actions have the same names as in
+/// ``Raft``, which also models logs and messages but bounds the number of terms.
 ///
-/// Terms are kept relative to the lowest. A server that would fall more than `maxLag` terms behind the highest hears of
-/// a newer term first, as if from a delayed message. So the state space is finite, and a cycle represents a run in
-/// which terms rise forever. Every run is a run of Raft, but runs in which a server stays out of touch for longer are
-/// not covered.
+/// Terms are stored relative to the lowest current term. Before a server can fall more than `maxLag` terms behind the
+/// highest, it learns of a newer term, as if from a delayed message. This makes the state space finite, and a cycle
+/// represents a run in which terms increase forever. Every run of the model is a valid run of Raft, but runs in which a
+/// server lags further behind are not covered.
 ///
-/// A request and its reply are one step, which can be delayed. A candidate's requests are no longer delivered once it
-/// has moved on to the next term. Logs are left out; all are taken to be equally up-to-date.
+/// A request and its reply form one atomic step, which can be delayed. A candidate's requests are no longer delivered
+/// once it has moved on to the next term. Logs are omitted, and all servers are treated as equally up-to-date.
 ///
 /// Liveness assumes weak fairness: a repeated request is eventually answered, a candidate with a majority becomes
 /// leader, and some election timeout expires while there is no leader. It also assumes broadcastTime ≪ electionTimeout,
-/// as in section 5.6. A candidate does not time out before it has its answers, and neither does a server that hears
-/// from a leader (`timeoutsAreLong`). Finally, servers eventually stop crashing, and one server eventually times out
-/// long before all the others. Randomised timeouts exist to make that happen.
+/// as in section 5.6, so a server does not time out while it is waiting for votes or receiving heartbeats
+/// (`timeoutsAreLong`). Finally, it assumes that servers eventually stop crashing, and that one server eventually times
+/// out well before the others, which is the purpose of randomised timeouts.
 struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
   /// Whether an election timeout is longer than an election takes.
   var timeoutsAreLong = true
@@ -98,7 +98,7 @@ struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
       s.settleTerms()
     }
 
-    /// Candidate i asks server j for its vote, and hears the answer.
+    /// Candidate i asks server j for its vote, and receives the reply.
     Action("RequestVote", for: Server.self, Server.self, fairness: .weak.each) { s, i, j in
       s.role[i] == .candidate && !s.answered[i].contains(j) && !s.down.contains(j)
     } then: { s, i, j in

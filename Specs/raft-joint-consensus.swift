@@ -1,18 +1,19 @@
 // distcheck: with raft-membership.swift
 import DistCheck
 
-/// Raft's membership changes by joint consensus: from one configuration to any other, however different.
+/// Raft membership changes using joint consensus, which can move a cluster between any two configurations.
 ///
-/// Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), 2014, section 6. Names are
-/// those of ``Raft``. For changes of one server at a time see ``RaftMembership``.
+/// Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), 2014, section 6. We use
+/// the same names as ``Raft``. For single-server changes, see ``RaftMembership``.
 ///
-/// A configuration is an entry of the log. A server uses the latest one in its log, committed or not, so servers switch at
-/// different times. For a while some count a majority of the old members, and others a majority of the new ones. These
-/// majorities can be disjoint (figure 10). So a leader first appends a joint configuration, which needs both majorities.
-/// Once that is committed, the old members can no longer decide alone, and the leader appends the new configuration.
+/// Configurations are stored as log entries. Each server uses the latest one in its log, whether or not it is
+/// committed, so servers switch at different times. During the transition, some servers need a majority of the old
+/// members while others need a majority of the new members, and these majorities can be disjoint (figure 10). The
+/// leader therefore first appends a joint configuration, which requires both majorities. Once this is committed, the
+/// old members can no longer make decisions on their own, and the leader appends the new configuration.
 ///
-/// ``RaftReplication``, in raft-membership.swift, has the state, the rules that no configuration affects, and the
-/// assumptions. No server restarts here.
+/// ``RaftReplication``, in raft-membership.swift, defines the state and the configuration-independent rules, and lists
+/// the assumptions. Servers never restart in this model.
 ///
 /// The state constraint bounds terms and logs. Not modelled: how new servers catch up, when a removed leader steps
 /// down, and how removed servers disrupt the others.
@@ -28,7 +29,7 @@ struct RaftJointConsensus<let servers: Int>: Specification {
   var maxTerm = 2
   /// The maximum length of a log, including its initial entry.
   var maxEntries = 4
-  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop permanently at any time. If any are listed, the rest must still make progress.
   var failing = Server.Set()
   /// Whether a server that is no longer a member can still be elected (section 4.2.2 of Ongaro's dissertation).
   var electsRemoved = false
@@ -130,7 +131,7 @@ struct RaftJointConsensus<let servers: Int>: Specification {
 
     // Figure 10: in the same term one leader is elected by two of the three old servers, another by three of the five.
     Model("no joint configuration", RaftJointConsensus<5>(isJoint: false)).expects(.violates("election safety"))
-    // Old members that have not heard of the change still decide alone.
+    // Old members that are unaware of the change can still make decisions on their own.
     Model("a joint configuration that is not committed", RaftJointConsensus<5>(commitsJointFirst: false))
       .expects(.violates("election safety"))
 

@@ -1,24 +1,26 @@
 import DistCheck
 
-/// Raft's membership changes, one server at a time: the rule that was published first, which can lose committed entries,
-/// and its correction.
+/// Raft's single-server membership changes: the originally published algorithm, which can lose committed entries, and
+/// the corrected version.
 ///
 /// Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 4. Ongaro reported the bug in 2015, and lists it in
-/// the errata at https://github.com/ongardie/dissertation. Names are those of ``Raft`` and of the dissertation.
+/// the errata at https://github.com/ongardie/dissertation. We use the same names as ``Raft`` and the dissertation.
 ///
-/// A configuration is an entry of the log. A server uses the latest one in its log, committed or not. Two configurations
-/// that differ by one server have no disjoint majorities, so a leader adds or removes one server at a time.
+/// Configurations are stored as log entries. Each server uses the latest one in its log, whether or not it is
+/// committed. If two configurations differ by only one server, their majorities always overlap, so a leader adds or
+/// removes one server at a time.
 ///
-/// The bug: two leaders of different terms change the same configuration, and neither has the other's entry. The results
-/// differ by two servers, and can have disjoint majorities. The correction: a leader first commits an entry of its own
-/// term. A majority of the old configuration then has that entry, and no longer votes for an earlier leader.
+/// The bug arises when leaders in two different terms each change the same configuration without seeing the other's
+/// entry. The resulting configurations differ by two servers, and can have disjoint majorities. The fix is for a leader
+/// to commit an entry from its own term first. A majority of the old configuration then holds that entry, and will no
+/// longer vote for an earlier leader.
 ///
-/// ``RaftReplication``, below, has the state, the rules that no configuration affects, and the assumptions.
+/// ``RaftReplication``, below, defines the state and the configuration-independent rules, and lists the assumptions.
 ///
 /// The state constraint bounds terms and logs. Not modelled: how new servers catch up (section 4.2.1), and how removed
 /// ones disrupt the others (section 4.2.3).
 struct RaftMembership<let servers: Int>: Specification {
-  /// Whether a leader commits an entry of its own term before it changes the configuration: the correction.
+  /// Whether the fix is enabled: a leader commits an entry from its own term before changing the configuration.
   var commitsInTermFirst = true
   /// Whether a leader commits a change before it begins the next (section 4.1).
   var commitsChangeFirst = true
@@ -27,7 +29,7 @@ struct RaftMembership<let servers: Int>: Specification {
   var maxTerm = 3
   /// The maximum length of a log, including its initial entry.
   var maxEntries = 4
-  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop permanently at any time. If any are listed, the rest must still make progress.
   var failing = Server.Set()
   /// The servers that are not members initially.
   var joining = Server.Set()
@@ -53,7 +55,7 @@ struct RaftMembership<let servers: Int>: Specification {
   var survivors: Server.Set { failing.complement }
 
   var actions: Actions<State> {
-    /// Server i is elected by a majority of the members that it knows. It votes for itself if it is one of them.
+    /// Server i is elected by a majority of its configuration. It votes for itself if it is a member.
     Action("BecomeLeader", for: Server.self, Server.Set.self, fairness: base.fairness) { s, i, voters in
       s.role[i] == .follower && voters.isSubset(of: s.configuration(i)) && isQuorum(s, voters, for: i)
         && (voters.contains(i) || !s.configuration(i).contains(i) && electsRemoved)
@@ -68,7 +70,7 @@ struct RaftMembership<let servers: Int>: Specification {
       voters.union([i]).isSubset(of: survivors) && s.currentTerm.max < maxTerm
     }
 
-    /// Leader i crashes and restarts. A follower has nothing to lose.
+    /// Leader i crashes and restarts. Restarting a follower would not change its state.
     Action("Restart", for: Server.self, fault: .crash) { s, i in
       s.role[i] == .leader
     } then: { s, i in
@@ -101,7 +103,7 @@ struct RaftMembership<let servers: Int>: Specification {
 
   func constraint(_ s: State) -> Bool { base.constraint(s) }
 
-  /// Whether the removal of a survivor has left the other survivors without a majority of the members that server i knows.
+  /// Whether removing a survivor has left the remaining survivors without a majority in server i's configuration.
   func hasShrunkTooFar(_ s: State, _ i: Server) -> Bool {
     let members = s.configuration(i)
     return !survivors.subtracting(joining).isSubset(of: members)
@@ -132,8 +134,9 @@ struct RaftMembership<let servers: Int>: Specification {
         return s.committed.last!.configuration == survivors || isOutOfTerms || removesSurvivor
       }
 
-      /// The last leader commits every change, even its own removal. While its log has room, it goes on adding survivors and
-      /// removing the others. It cannot commit a log that earlier terms have filled.
+      /// The last leader commits every change, even its own removal. While its log has room, it keeps adding
+      /// survivors and removing other servers. It cannot commit anything if its log is already full of entries from
+      /// earlier terms.
       EventuallyAlways("the survivors complete every change") { s in
         guard let i = Server.all.first(where: { s.role[$0] == .leader && s.currentTerm[$0] == s.currentTerm.max })
         else { return false }
@@ -153,8 +156,8 @@ struct RaftMembership<let servers: Int>: Specification {
     Model("four servers", RaftMembership<4>()).symmetric()
       .expects(.holds, distinctStates: 47_967, generatedStates: 389_043, depth: 22)
 
-    // A leader removes one server, and crashes. The next leader removes another, and commits that. Then the first is elected
-    // again, by a majority of its own configuration, and does not have what was committed.
+    // A leader removes one server and crashes. The next leader removes a different server and commits the change. The
+    // first leader is then re-elected by a majority of its own configuration, without the committed entry.
     Model("a change before anything is committed in its term", RaftMembership<4>(commitsInTermFirst: false))
       .expects(.violates("leader completeness"))
     Model("a change before the last one is committed", RaftMembership<3>(commitsChangeFirst: false))
@@ -207,10 +210,11 @@ struct RaftMembership<let servers: Int>: Specification {
 /// Raft with configurations in its log, generic over the type of configuration. ``RaftJointConsensus`` builds on it
 /// too.
 ///
-/// Assumptions: servers crash and restart, but keep their terms and logs. Messages can be lost or late. To save states,
-/// a request and its reply are one step, and so is a successful election. Failed elections are not modelled. To commit
-/// an entry, a leader counts only servers that are still in its term. Nothing is lost by that: the same replies could
-/// have come before any of the servers went on to another term.
+/// Assumptions: servers can crash and restart, but keep their terms and logs. Messages can be lost or delayed. To
+/// reduce the state space, a request and its reply form one atomic step, as does a successful election. Failed
+/// elections are not modelled. When committing an entry, a leader counts only the servers that are still in its
+/// term. This loses no generality, because the same replies could have arrived before any of those servers moved to
+/// a later term.
 struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equatable> {
   var maxTerm: Int
   var maxEntries: Int
@@ -278,7 +282,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
     return State(log: Server.Map(log), committed: log)
   }
 
-  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
+  /// Fairness applies only to survivors, so a failing server can stop at any point.
   /// No fair step leaves the state constraint, which would hide the behaviours that stall.
   var fairness: Fairness { failing.isEmpty ? .none : .weak.each }
   var survivors: Server.Set { failing.complement }
@@ -293,7 +297,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
     .fair(for: Server.self) { s, i in survivors.contains(i) && s.log[i].count < maxEntries }
   }
 
-  /// Leader i sends server j the next entry that it does not have, and hears the answer.
+  /// Leader i sends server j the next entry that j is missing, and receives the reply.
   var appendEntries: Action<State> {
     Action("AppendEntries", for: Server.self, Server.self, fairness: fairness) { s, i, j in
       s.role[i] == .leader && i != j && (s.currentTerm[j] > s.currentTerm[i] || s.matchIndex(i, j) < s.log[i].count)
@@ -310,7 +314,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
     .fair(for: Server.self, Server.self) { _, i, j in failing.isDisjoint(with: [i, j]) }
   }
 
-  /// Leader i commits the entries up to n, which a quorum has.
+  /// Leader i commits the entries up to index n once a quorum has stored them.
   @inline(__always)
   func advanceCommitIndex(isQuorum: @escaping (State, Server, Server.Set) -> Bool) -> Action<State> {
     Action("AdvanceCommitIndex", for: Server.self, Index.self, fairness: fairness) { s, i, n in
@@ -342,7 +346,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
       }
     }
 
-    /// A leader has all that was committed in earlier terms. The last entry was committed in its own term.
+    /// A leader holds every entry committed in earlier terms. The last entry was committed in its own term.
     Always("leader completeness") { s in
       Server.all.allSatisfy { i in
         s.role[i] != .leader || s.currentTerm[i] <= s.committed.last!.term || s.committed.isPrefix(of: s.log[i])
@@ -358,7 +362,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
         Server.all.allSatisfy { i in s.log[i].allSatisfy { $0.term <= s.currentTerm[i] } }
       }
       Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
-      /// It follows that a follower neither makes entries nor changes the configuration.
+      /// It follows that a follower never creates entries or changes the configuration.
       Step("a log grows only towards that of the leader of its term") { s, t in
         Server.all.allSatisfy { j in
           s.log[j] == t.log[j]

@@ -6,21 +6,23 @@ import DistCheck
 /// steps down, which etcd calls check-quorum). Howard and Abraham, "Raft does not Guarantee Liveness in the face of
 /// Network Faults", 2020, analyse a failure at Cloudflare in which etcd had no stable leader for hours.
 ///
-/// A server that does not reach the leader times out. Without pre-vote its newer term deposes the leader, through a server
-/// that both of them reach. The old leader then does the same to the new one. With pre-vote a server first asks the others,
-/// and starts an election only if a majority has lost the leader. But a leader that reaches too few servers to commit
-/// anything can still reach enough of them to prevent an election. So it has to step down by itself.
+/// A server that cannot reach the leader times out. Without pre-vote, its higher term spreads through a common
+/// neighbour and deposes the leader, which then does the same to its successor. With pre-vote, a server polls
+/// the others first, and starts an election only if a majority has lost contact with the leader. However, a
+/// leader that can reach too few servers to commit anything may still reach enough to block an election, so it
+/// must step down voluntarily.
 ///
-/// Assumptions: a link works in both directions or not at all. Election timeouts are long (section 5.6 of the Raft
-/// paper): a server has the answers of all that it reaches before anybody else times out. So the pre-vote, the election
-/// and the winner's first heartbeat are one step. Weak fairness: a server that does not hear from its leader times out
-/// eventually, and a leader goes on sending.
+/// Assumptions: a link works either in both directions or not at all. Election timeouts are long (section 5.6 of the
+/// Raft paper), so a server hears back from every reachable peer before another server times out. The pre-vote, the
+/// election and the winner's first heartbeat therefore form one atomic step. Under weak fairness, a leader keeps
+/// sending heartbeats, and a server that stops receiving them eventually times out.
 ///
-/// A leader appends one entry when it is elected, and a request carries its whole log. No bounds are needed.
+/// A leader appends one entry when it is elected, and a request carries its whole log. The state space is finite
+/// without any extra bounds.
 struct RaftPreVote<let servers: Int>: Specification {
   var preVote = true
   var checkQuorum = true
-  /// The servers that may stop forever. To the others, such a server is one that has lost all its links.
+  /// The servers that may stop permanently. To the others, a stopped server appears to have lost all its links.
   var failing = Server.Set()
   /// Whether to require a leader as soon as one server can reach a majority, even if its members cannot reach each
   /// other.
@@ -40,7 +42,7 @@ struct RaftPreVote<let servers: Int>: Specification {
     /// The servers that each server can reach, itself included.
     var links = Server.Map<Server.Set>(.all)
 
-    /// Whether server j gets the heartbeats of leader i. Then it does not time out.
+    /// Whether server j is receiving heartbeats from leader i, which keep it from timing out.
     func follows(_ j: Server, _ i: Server) -> Bool {
       leader[j] == i && leader[i] == i && links[i].contains(j) && currentTerm[j] == currentTerm[i]
     }
@@ -48,7 +50,7 @@ struct RaftPreVote<let servers: Int>: Specification {
     /// Whether a majority follows server i, and has its log.
     func leads(_ i: Server) -> Bool { Server.Set { j in follows(j, i) && log[j] == log[i] }.isMajority }
 
-    /// Whether server j knows no other leader, and would vote for server i in the term after that of i.
+    /// Whether server j knows of no other leader, and would vote for server i in i's next term.
     func grantsPreVote(_ j: Server, to i: Server) -> Bool {
       (leader[j] == nil || leader[j] == i) && currentTerm[i] >= currentTerm[j] && log[i] >= log[j]
     }
@@ -81,7 +83,8 @@ struct RaftPreVote<let servers: Int>: Specification {
   var interchangeable: Interchangeable { if failing.isEmpty { Server.self } }
 
   var actions: Actions<State> {
-    /// Server i forgets its leader, and asks for pre-votes. A request changes nothing, but a refusal can bring a newer term.
+    /// Server i forgets its leader and requests pre-votes. The request changes no state, but a rejection can carry a
+    /// newer term.
     Action("Timeout", for: Server.self, fairness: .weak.each) { s, i in
       !Server.all.contains { s.follows(i, $0) }
     } then: { s, i in
@@ -126,7 +129,7 @@ struct RaftPreVote<let servers: Int>: Specification {
     }
   }
 
-  /// Links stay as they are, and the servers of some majority reach each other.
+  /// The links no longer change, and some majority of the servers is fully connected.
   var linksStay: Formula<State> {
     step { before, after in before.links == after.links }
       && now { s in

@@ -1,17 +1,17 @@
 import DistCheck
 
-/// The core of Raft, with the invariants that a proof of Election Safety and Log Matching needs, for any number of steps:
+/// The core of Raft, with the invariants needed to prove Election Safety and Log Matching for runs of any length:
 /// `distcheck prove Specs/raft-proof.swift -D maxTerm=15`
 /// `distcheck prove Specs/raft-proof.swift --any-size --model "all sizes"`
 ///
-/// Ongaro, "Consensus: Bridging Theory and Practice", 2014, chapter 3 and appendix B. For all of Raft see ``Raft``.
+/// Ongaro, "Consensus: Bridging Theory and Practice", 2014, chapter 3 and appendix B. ``Raft`` is the full algorithm.
 ///
-/// A request and its reply are one step, between two servers in the same term. No state is lost by that: what a server
-/// does in a term depends on nothing that happens in later ones. So each run can be put in the order of terms, and there
-/// a request is answered before its sender goes on.
+/// A request and its reply form one atomic step between two servers in the same term. This excludes no reachable
+/// states, because a server's behaviour in one term never depends on events in later terms. Any run can therefore be
+/// reordered by term, so that each request is answered before its sender moves on.
 ///
-/// Assumptions: servers crash and restart, but do not lie. Not modelled: commitment, and that voters compare logs
-/// (section 3.6.1). Neither property needs that. Bounds: terms, and the length of logs.
+/// Assumptions: servers can crash and restart, but are not Byzantine. Not modelled: commitment and the comparison of
+/// logs during voting (section 3.6.1), since neither property depends on them. Bounds: terms and log length.
 struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specification {
   /// Whether a server remembers its vote after a crash.
   var persistsVote = true
@@ -31,7 +31,7 @@ struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specificati
     var currentTerm = Server.Map<Term>(0)
     /// The candidate that each server voted for in its current term.
     var votedFor = Server.Map<Server?>(nil)
-    /// The term of each entry; 0 where there is none. A term's leader puts one command at an index.
+    /// The term of each entry, or 0 for no entry. The leader of a term writes only one command at each index.
     var log = Server.Map<Map<Index, entries, Term>>(Map(0))
     var role = Server.Map<Role>(.follower)
     /// The votes that each candidate or leader has received.

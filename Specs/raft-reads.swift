@@ -1,27 +1,30 @@
 import DistCheck
 
-/// Linearizable reads in Raft that do not go through the log: by a read index, or under a lease.
+/// Linearizable reads in Raft that bypass the log, using either a read index or a lease.
 ///
 /// Ongaro: Consensus: Bridging Theory and Practice, 2014, chapter 6, "Processing read-only queries more efficiently".
 ///
-/// A leader may have been deposed without knowing it, and a new leader does not know yet what is committed. So a leader
-/// first commits a blank entry of its own term. For a read it notes its commit index, has a majority acknowledge a new
-/// round of heartbeats, and answers once it has applied its log up to that index. This needs no clock.
+/// A leader may have been deposed without knowing it, and a new leader does not yet know which entries are committed. A
+/// leader therefore starts by committing a blank entry in its own term. To serve a read, it records its commit index,
+/// waits for a majority to acknowledge a fresh round of heartbeats, and replies once it has applied its log up to that
+/// index. This approach does not rely on clocks.
 ///
-/// A lease saves the round of heartbeats. A server that has acknowledged a heartbeat votes for nobody during an
-/// election timeout. So the leader reads alone until the start of the round plus the election timeout, divided by a
-/// bound on the drift of clocks. If its clock is slower than that bound allows, it answers with a stale value.
+/// A lease avoids the extra round of heartbeats. After acknowledging a heartbeat, a server refuses to vote for one
+/// election timeout, so the leader can serve reads locally in the meantime. The lease runs from the start of the round,
+/// and lasts for the election timeout divided by a bound on clock drift. If the leader's clock runs slower than this
+/// bound allows, the leader can return a stale value.
 ///
-/// Assumptions: heartbeats are delayed and lost. What ``Raft`` checks is taken for granted: there is one log of
-/// committed entries, and every new leader has them. An election is a single step of a majority, and so is committing
-/// an entry.
+/// Assumptions: heartbeats can be delayed or lost. We assume the guarantees that ``Raft`` checks: there is a single log
+/// of committed entries, and every new leader holds all of them. Electing a leader and committing an entry are each one
+/// atomic step involving a majority.
 ///
-/// Reads do not affect each other, so the search follows one read, at a server called the reader. The rest is the worst
-/// case for that read. The reader learns of commitments only while it leads. Its clock is slow, and all others are
-/// fast. Other leaders send no heartbeats, which could only depose the reader sooner or delay an election.
+/// Reads are independent of each other, so the model tracks a single read at one server, called the reader, under
+/// worst-case conditions. The reader learns of committed entries only while it is the leader. Its clock runs slow, and
+/// all other clocks run fast. Other leaders send no heartbeats, since these could only depose the reader sooner or
+/// delay an election.
 ///
-/// Not modelled: restarts, after which a server has to wait an election timeout before it votes; transfer of
-/// leadership; reads on followers.
+/// Not modelled: leadership transfer, follower reads, and restarts (after which a server must wait for one election
+/// timeout before voting).
 struct RaftReads<let servers: Int>: Specification {
   enum Method { case readIndex, lease }
   var method = Method.readIndex
@@ -35,7 +38,7 @@ struct RaftReads<let servers: Int>: Specification {
   var drift = 1
   /// The bound on `drift` that leaders assume.
   var driftBound = 1
-  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop permanently at any time. If any are listed, the rest must still make progress.
   var failing = Server.Set()
   /// Whether a new round of heartbeats can replace the one for which a read waits. That can starve the read.
   var abandonsRounds = true
@@ -59,7 +62,7 @@ struct RaftReads<let servers: Int>: Specification {
     var leaders = Server.Set()
     /// The committed entries.
     var log = Log<5, Entry>()
-    /// For how long a server still refuses to vote.
+    /// The time remaining until each server is willing to vote again.
     var loyalty = Server.Map<Duration>(0)
     var network = Network<2, Packet<Server, Message>>(.unordered.losing)
 
@@ -112,8 +115,8 @@ struct RaftReads<let servers: Int>: Specification {
     if method == .lease { s.offered = Duration(electionTimeout / driftBound) }
   }
 
-  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
-  /// Fairness is strong, since messages are lost and compete for room in the network.
+  /// Fairness applies only to survivors, so a failing server can stop at any point.
+  /// Strong fairness is needed because messages can be lost and compete for network capacity.
   var fairness: Fairness { failing.isEmpty ? .none : .strong }
   var survivors: Server.Set { failing.complement }
 
@@ -204,7 +207,8 @@ struct RaftReads<let servers: Int>: Specification {
   func constraint(_ s: State) -> Bool { s.answer == nil || !failing.isEmpty }
 
   var properties: Properties<State> {
-    /// The log orders the writes. A read returns a value that was the committed one at some time while the read lasted.
+    /// The log orders the writes. A read must return a value that was the latest committed value at some point during
+    /// the read.
     Always("reads are linearizable") { s in
       guard let answer = s.answer else { return true }
       return s.due <= answer && answer <= s.log.count { $0.isWrite }
@@ -279,7 +283,7 @@ struct RaftReads<let servers: Int>: Specification {
       Check("s0 has a lease") { s in s.lease > 0 }
     }
 
-    // A message to a server that has stopped is lost eventually, which makes room for the next.
+    // A message to a stopped server is eventually dropped, which makes room for the next message.
     Model("one of three stops", RaftReads<3>(maxWrites: 0, failing: [0], abandonsRounds: false))
       .fairness(.weak, of: "Lose").checking("the read is answered")
     Model("two of three stop", RaftReads<3>(maxWrites: 0, failing: [0, 1], abandonsRounds: false))

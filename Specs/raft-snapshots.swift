@@ -1,30 +1,31 @@
 // distcheck: with raft-batches.swift
 import DistCheck
 
-/// Raft's log compaction: a server replaces the committed part of its log by a snapshot of its state machine.
+/// Raft's log compaction: a server replaces the committed prefix of its log with a snapshot of its state machine.
 ///
 /// Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), 2014, section 7 and
 /// figure 13.
 ///
-/// Each server takes snapshots by itself. A snapshot keeps the index and term of its last entry, which elections and
-/// the consistency check still need. A leader cannot send entries that it has discarded, so it sends its snapshot
-/// instead. Unlike in figure 13, a follower ignores a snapshot that ends within what it has applied.
+/// Each server takes snapshots independently. A snapshot records the index and term of its last entry, which are
+/// still needed for elections and the consistency check. A leader cannot send entries that it has discarded, so it
+/// sends its snapshot instead. Unlike in figure 13, a follower ignores a snapshot that covers only entries it has
+/// already applied.
 ///
-/// ``RaftCluster``, in raft-batches.swift, has the state, the rules for elections, clients and commitment, and their
-/// assumptions. Also assumed: a leader may send any of its entries at any time. A reply arrives at once, which hides
-/// nothing, since the leader can wait before it commits. A snapshot travels in one piece, and is saved in one step with
-/// the shortened log. An entry is applied as soon as it is committed. The state machine is the list of the entries that
-/// it has applied.
+/// ``RaftCluster``, in raft-batches.swift, defines the state and the rules for elections, client requests and
+/// commitment, and lists their assumptions. We also assume that a leader may send any of its entries at any time.
+/// Replies arrive immediately, which loses no generality because the leader can delay committing. A snapshot is sent as
+/// a single chunk, and is saved atomically with the truncated log. Entries are applied as soon as they are committed,
+/// and the state machine is simply the list of applied entries.
 struct RaftSnapshots<let servers: Int>: Specification {
   var maxTerm = 2
   /// The largest index of an entry.
   var maxEntries = 2
-  /// How many messages can be in flight at once. With a single one there is no reordering.
+  /// How many messages can be in flight at once. With only one, there is no reordering.
   var maxMessages = 1
   /// Whether servers crash and restart, any number of times.
   var restarts = false
   var sendsSnapshots = true
-  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop permanently at any time. If any are listed, the rest must still make progress.
   var failing = Server.Set()
 
   typealias Server = ID<Servers, servers>
@@ -181,7 +182,7 @@ struct RaftSnapshots<let servers: Int>: Specification {
   var properties: Properties<State> {
     base.logMatching
 
-    /// A majority has all committed entries, in a log or a snapshot, and so has the leader of the latest term.
+    /// Every committed entry is held, in a log or a snapshot, by a majority and by the leader of the latest term.
     Always("committed entries are kept") { s in
       s.wholeLogs.keys { s.committed.isPrefix(of: $0) }.isMajority && s.latestLeaderIsComplete
     }
@@ -207,7 +208,7 @@ struct RaftSnapshots<let servers: Int>: Specification {
         Server.all.allSatisfy { i in before.log[i].machine.isPrefix(of: after.log[i].machine) }
       }
     }
-    // This property needs all states without symmetry, so only the smallest models have it.
+    // This property cannot use symmetry reduction, so only the smallest models check it.
     if !restarts && maxTerm == 1 && maxMessages == 1 {
       AlwaysPossible("followers can catch up") { s in
         s.commitIndex.min == maxEntries
@@ -247,7 +248,7 @@ struct RaftSnapshots<let servers: Int>: Specification {
     Model("any messages", RaftSnapshots<3>(maxMessages: 2)).symmetric().anyMessages()
     Model("two terms, reordered, restarts", RaftSnapshots<3>(maxMessages: 2, restarts: true)).symmetric().nightly()
 
-    // The leader discards an entry that one follower has not got, and has nothing else to send in its place.
+    // The leader discards an entry that one follower still needs, and has nothing to send in its place.
     Model("snapshots are not sent", RaftSnapshots<3>(maxTerm: 1, sendsSnapshots: false))
       .expects(.violates("followers can catch up"))
 
@@ -258,7 +259,7 @@ struct RaftSnapshots<let servers: Int>: Specification {
         "only a complete log could be elected", "acknowledged entries are there", "state machine safety",
         "terms never fall", "no snapshot goes back")
 
-    // A message to a server that has stopped is lost eventually, which makes room for the next.
+    // A message to a stopped server is eventually dropped, which makes room for the next message.
     Model("one of three stops", RaftSnapshots<3>(maxEntries: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("one of three stops, two entries", RaftSnapshots<3>(maxTerm: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("two of three stop", RaftSnapshots<3>(maxTerm: 1, maxEntries: 1, failing: [0, 1])).fairness(.weak, of: "Lose")

@@ -2,14 +2,15 @@ import DistCheck
 
 /// How often a Raft election ends without a leader, as a function of the range of the random timeouts.
 ///
-/// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014: random timeouts let one server
-/// ask for votes before the others become candidates. In their measurements, a little randomness was enough. In this
-/// model, all requests have the same delay, so no server wins unless the range exceeds that delay.
+/// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014. Randomised timeouts let one
+/// server request votes before the others become candidates. The authors found that a small amount of randomness
+/// was enough. In this model, all requests have the same delay, so no server can win unless the timeout range
+/// exceeds that delay.
 ///
-/// Time passes in slots. A server becomes a candidate if its timeout expires before the first request has reached it,
-/// and then votes for itself. Every other live server votes for one of the earliest candidates.
+/// Time is divided into slots. If a server times out before it receives a vote request, it becomes a candidate and
+/// votes for itself. All other live servers vote for one of the earliest candidates.
 ///
-/// Assumptions: all logs are equal, no message is lost, and all timers begin together in each term.
+/// Assumptions: all logs are identical, no messages are lost, and all timers start at the same time in each term.
 ///
 ///     distcheck Specs/raft-split-votes.swift -D range=2...10 -D down=0...2 --plot split.svg
 struct RaftSplitVotes<let servers: Int>: Specification {
@@ -18,7 +19,7 @@ struct RaftSplitVotes<let servers: Int>: Specification {
   /// The number of slots that a request takes.
   var delay = 2
   var down = 0
-  /// Whether the network chooses which of the earliest requests comes first. Otherwise that is a fair draw.
+  /// Whether the network decides which of the earliest requests arrives first. Otherwise each is equally likely.
   var hasAdversary = false
 
   typealias Server = ID<Servers, servers>
@@ -26,7 +27,7 @@ struct RaftSplitVotes<let servers: Int>: Specification {
 
   struct State: Variables {
     var chance = Chance()
-    /// The candidates whose timeouts ended first. The others get no vote but their own.
+    /// The candidates that timed out first. Any other candidate receives only its own vote.
     var earliest = Server.Set()
     var votes = Server.Map<Count>(0)
     var voters: Count = 0

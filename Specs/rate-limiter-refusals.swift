@@ -1,12 +1,12 @@
 import DistCheck
 
-/// The benefits and the costs of a token bucket. It keeps the backlog of a server below the size of the bucket. In
-/// return it refuses requests that come in bursts, although their mean rate is below the limit.
+/// The benefits and costs of a token bucket. It keeps a server's backlog below the bucket size, but rejects bursts of
+/// requests even when the average rate is below the limit.
 ///
-/// In each tick the bucket gets one token, and the server finishes one request. ``RateLimiter`` checks what such limiters
-/// guarantee.
+/// On each tick, the bucket gains one token and the server completes one request. ``RateLimiter`` checks the guarantees
+/// that such limiters provide.
 ///
-/// Assumptions: in each tick two requests come together, or none, independently of other ticks.
+/// Assumptions: on each tick, either two requests arrive or none do, independently of other ticks.
 ///
 ///     distcheck Specs/rate-limiter-refusals.swift -D bucket=1...12 --plot bucket.svg
 struct RateLimiterRefusals: Specification {

@@ -1,19 +1,20 @@
 import DistCheck
 
-/// Several servers that share the counter of a fixed window, in a store such as Redis.
+/// A fixed-window rate limiter whose counter is shared by several servers through a store such as Redis.
 ///
-/// This follows the pattern "rate limiter" in the documentation of Redis' command INCR. The store counts the requests
-/// of a client under a key. The key expires at the end of the window, if the server that made it has asked for that.
+/// This follows the "rate limiter" pattern in the documentation for the Redis INCR command. The store keeps each
+/// client's request count under a key. The key expires at the end of the window, provided that the server that created
+/// it has set an expiry.
 ///
-/// Each command is atomic, but another server can act between two of them. A script is atomic as a whole.
+/// Each command is atomic, but commands from different servers can interleave. A script runs atomically as a whole.
 ///
-/// Assumptions: the store does not fail. Not modelled: how long a window is, so an EXPIRE that prolongs it changes
-/// nothing here. No bounds are needed.
+/// Assumptions: the store does not fail. Not modelled: the length of a window, so an EXPIRE that extends the window has
+/// no effect here. The state space is finite without any extra bounds.
 struct SharedRateLimiter<let servers: Int>: Specification {
   enum Commands: Enumeration {
     /// GET to compare with the limit, then INCR to count the request, then EXPIRE if it is the first.
     case readThenWrite
-    /// The answer of INCR is compared with the limit. EXPIRE follows if it is 1.
+    /// The result of INCR is compared with the limit. If the result is 1, the server then sends EXPIRE.
     case increment
     /// A script runs INCR and EXPIRE atomically.
     case script
@@ -57,7 +58,7 @@ struct SharedRateLimiter<let servers: Int>: Specification {
         s.expires = true
         s.step[i] = .idle
       }
-      // A server that crashes comes back at once, and has forgotten what it was doing.
+      // A crashed server restarts immediately, and forgets the request that it was handling.
       Action("Crash", for: Server.self, fault: .crash) { s, i in
         s.step[i] != .idle
       } then: { s, i in

@@ -1,10 +1,10 @@
 import DistCheck
 
-/// Rate limiters: how many requests come through, and which ones are refused.
+/// Rate limiters: how many requests each algorithm admits, and which requests it rejects.
 ///
-/// A client may send `limit` requests in `limit` ticks, which is one per tick on average. We want three things: no
-/// window of that length has more requests than the limit, a client within the limit is never refused, and no request
-/// has to wait. Only the limiter that remembers the time of every request has all three:
+/// A client may send `limit` requests every `limit` ticks, an average of one per tick. Ideally, no window of that
+/// length exceeds the limit, a client that stays within the limit is never rejected, and no request has to wait. Only
+/// the sliding window log, which records the time of every request, achieves all three:
 ///
 /// | algorithm              | keeps the limit | refuses only above it | nobody waits |
 /// |------------------------|-----------------|-----------------------|--------------|
@@ -12,19 +12,20 @@ import DistCheck
 /// | fixed window           | no              | yes                   | yes          |
 /// | sliding window counter | no              | no                    | yes          |
 /// | token bucket           | no              | yes                   | yes          |
-/// | ... of one token       | yes             | no                    | yes          |
+/// | ... with one token     | yes             | no                    | yes          |
 /// | leaky bucket           | yes             | yes                   | no           |
 ///
-/// The leaky bucket is the one that Wikipedia's article "Leaky bucket" describes as a queue. The sliding window counter
-/// is Cloudflare's: Desgats, "How we built rate limiting capable of scaling to millions of domains", 2017. It assumes
-/// that the requests of the previous window were evenly spread.
+/// The leaky bucket is the queue variant from Wikipedia's article "Leaky bucket". The sliding window counter is
+/// Cloudflare's algorithm (Desgats, "How we built rate limiting capable of scaling to millions of domains", 2017),
+/// which assumes that requests were spread evenly over the previous window.
 ///
-/// Assumptions: a single client and a single limiter; ``SharedRateLimiter`` is about several. No bounds are needed.
+/// Assumptions: there is one client and one limiter. For multiple limiters, see ``SharedRateLimiter``. The state space
+/// is finite without any extra bounds.
 struct RateLimiter<let limit: Int>: Specification {
   enum Algorithm: Enumeration { case slidingLog, fixedWindow, slidingCounter, tokenBucket, leakyBucket }
 
   var algorithm = Algorithm.slidingLog
-  /// How many tokens, or waiting requests, a bucket has room for.
+  /// The capacity of a bucket, in tokens or waiting requests.
   var bucket = limit
 
   typealias Count = Bounded<0, limit>
@@ -32,7 +33,7 @@ struct RateLimiter<let limit: Int>: Specification {
   typealias Tick = Bounded<1, limit>
 
   struct State: BitwiseCopyable {
-    /// How many requests were accepted in each of the last ticks. The sliding window log bases its decisions on this.
+    /// The number of requests accepted in each recent tick. The sliding window log bases its decisions on this.
     var accepted = Map<Tick, limit, Count>(0)
 
     /// For fixed windows: the position in the current window, and the request counts of this window and the previous
@@ -42,7 +43,7 @@ struct RateLimiter<let limit: Int>: Specification {
     var previous: Count = 0
 
     var tokens: Count
-    /// The requests in the leaky bucket, and how many have left it in each of the last ticks.
+    /// The requests in the leaky bucket, and the number released in each recent tick.
     var waiting: Count = 0
     var leaked = Map<Tick, limit, Count>(0)
 
@@ -126,7 +127,7 @@ struct RateLimiter<let limit: Int>: Specification {
   }
 
   static var models: Models {
-    // These models check the table above, row by row. Counts are those of rate-limiter.py, an independent search.
+    // These models check the table above, row by row. The counts come from rate-limiter.py, an independent search.
     Model("sliding window log", RateLimiter<3>()).expects(.holds, distinctStates: 20, generatedStates: 31, depth: 6)
     Model("fixed window, a burst at the border of two windows", RateLimiter<3>(algorithm: .fixedWindow))
       .expects(.violates("keeps the limit"))
@@ -155,8 +156,9 @@ struct RateLimiter<let limit: Int>: Specification {
   }
 }
 
-/// A token bucket without a timer: each request adds the tokens that were earned since the last refill. A tick earns only
-/// a fraction of a token. The bucket counts whole tokens, so it has to keep the rest of the time for the next refill.
+/// A token bucket without a timer: each request adds the tokens that have accrued since the last refill. One tick is
+/// worth only a fraction of a token, and the bucket counts whole tokens, so any leftover time must be carried over to
+/// the next refill.
 struct LazyTokenBucket: Specification {
   var bucket = 2
   var ticksPerToken = 3

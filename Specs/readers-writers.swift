@@ -1,7 +1,7 @@
 import DistCheck
 
-/// Readers and writers: any number may read a resource at once, or a single one may write. A queue serves all requests
-/// in their order, so that nobody starves.
+/// The readers–writers problem: a resource may be used by any number of readers at once, or by a single writer.
+/// Requests are served from a FIFO queue to prevent starvation.
 ///
 /// This follows DeFrain's module `ReadersWriters`. We use the same actions and names. The problem is due to Courtois,
 /// Heymans and Parnas (1971).

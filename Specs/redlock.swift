@@ -1,36 +1,36 @@
 import DistCheck
 
-/// Redlock: a client has a lock while most of several independent Redis servers keep a key for it.
+/// Redlock: a client holds a lock while its key is stored on a majority of independent Redis servers.
 ///
 /// The steps are from Sanfilippo, "Distributed Locks with Redis", in the Redis documentation. Kleppmann, "How to do
-/// distributed locking", 2016, explains what breaks it.
+/// distributed locking", 2016, explains how the algorithm can fail.
 ///
-/// Keys expire, and a client stops before they do. This is what can go wrong:
-/// - The clock of a server jumps forward, and a key expires too early. Two clients have the lock.
-/// - A server crashes and forgets a key. Two clients have the lock, unless the server waits before it restarts until
+/// Keys have an expiry time, and a client stops using the lock before they expire. Several things can go wrong:
+/// - A server's clock jumps forward, so a key expires early and two clients can hold the lock.
+/// - A server crashes and loses a key. Two clients can then hold the lock, unless the server delays its restart until
 ///   the key would have expired.
-/// - A client pauses. As long as it asks for keys that does no harm, because it looks at the time again before it takes
-///   the lock. But if it pauses while it holds the lock, it can resume work after another client has taken the lock.
-///   ``LeaseLock`` shows the remedy, fencing tokens, which Redlock does not have.
-/// - A reply is lost, so that a client has a key and does not know. That is no danger, but the server accepts no other
-///   key until this one expires. So a client that gives up asks all servers to delete its key. Some of them have the
-///   key of another client, and must keep it. They tell keys apart by a random value, which each client chooses.
+/// - A client pauses. This is harmless while it is acquiring keys, because it checks the time again before taking the
+///   lock. But if it pauses while holding the lock, it may resume after another client has taken over. ``LeaseLock``
+///   shows how to fix this with fencing tokens, which Redlock lacks.
+/// - A reply is lost, so a client holds a key without knowing it. This is safe, but the server accepts no other key
+///   until that one expires. A client that gives up therefore asks every server to delete its key. Some servers may
+///   hold another client's key, which they must keep, so each client tags its keys with a random value.
 ///
-/// Assumptions: clocks run at the same speed, and a command is one step, as is the release on all servers. Steps take
-/// any time. The state has only the time that is left, so nothing has to be bounded.
+/// Assumptions: clocks run at the same rate. Each command is one atomic step, as is releasing the lock on all servers.
+/// Steps can take arbitrarily long. The state stores remaining times rather than absolute times, so it is finite.
 struct Redlock<let servers: Int>: Specification {
   /// Whether a server that restarts waits until the keys that it has lost would have expired.
   var delaysRestart = true
-  /// Whether a client counts the time that it took to get the keys. Otherwise it begins to count when it has them.
+  /// Whether a client deducts the time spent acquiring the keys. Otherwise its timer starts once it has them.
   var countsFromStart = true
   /// Whether a client deletes its key from all servers. Otherwise it leaves out those that have not confirmed it.
   var unlocksAll = true
-  /// Whether a server compares the random value, so that it deletes no key of another client.
+  /// Whether a server checks the random value, to avoid deleting another client's key.
   var comparesValue = true
   /// How many servers are down forever.
   var down = 0
-  /// Whether an attempt is undisturbed: no other client begins one meanwhile, it takes less than a tick, and the client
-  /// does not give up. Progress needs that. In practice, clients retry after random delays until it happens.
+  /// Whether each attempt runs undisturbed: no other client competes, it takes less than a tick, and the client does
+  /// not give up. Liveness requires this. In practice, clients retry after random delays until it happens.
   var isCalm = false
 
   typealias Server = ID<Servers, servers>
@@ -71,14 +71,14 @@ struct Redlock<let servers: Int>: Specification {
   func isUndisturbed(_ s: State) -> Bool { isCalm && s.phase.contains(.asking) }
 
   var actions: Actions<State> {
-    // Step 1: the client looks at the time.
+    // Step 1: the client records the current time.
     Action("Begin", for: Client.self) { s, c in
       s.phase[c] == .idle && !isUndisturbed(s)
     } then: { s, c in
       s.phase[c] = .asking
       s.validity[c] = .max
     }
-    // Step 2: the client asks the servers, one after the other.
+    // Step 2: the client contacts each server in turn.
     Action("Set", for: Client.self, Server.self) { s, c, i in
       s.canSet(c, i) && i.index >= down
     } then: { s, c, i in
@@ -160,7 +160,7 @@ struct Redlock<let servers: Int>: Specification {
           || before.confirmed[c].allSatisfy { i in before.key[i] != c || after.timeToLive[i] == 0 }
       }
     }
-    // Mutual exclusion rests on this. A server that has crashed has no key, but accepts none either.
+    // Mutual exclusion depends on this invariant. A crashed server has lost its key, but does not accept a new one.
     Always("most servers are closed to others for as long as a lock is valid") { s in
       Client.all.allSatisfy { c in
         s.phase[c] != .locked || s.validity[c] == 0
@@ -206,7 +206,7 @@ struct Redlock<let servers: Int>: Specification {
       .expects(.holds, distinctStates: 25_395, generatedStates: 124_084, depth: 15)
     Model("a reply is lost, and its key not deleted", Redlock<3>(unlocksAll: false)).faults([.loss: 1])
       .expects(.violates("no key is left behind"))
-    // A client that gives up deletes the keys of another.
+    // A client that gives up deletes another client's keys.
     Model("no random value", Redlock<3>(comparesValue: false)).faults(.none).refutes("mutual exclusion")
 
     Model("one of three servers is down", Redlock<3>(down: 1, isCalm: true)).faults(.none).mayStopAnywhere()

@@ -1,20 +1,20 @@
 import DistCheck
 
-/// Replication with a single leader: which acknowledged writes survive its crash, and what that costs.
+/// Single-leader replication: which acknowledged writes survive a leader crash, and at what cost.
 ///
 /// Clients write to the leader, and followers copy its log. When the leader crashes, a follower takes its place. Before
 /// the leader acknowledges a write, it can wait for followers to confirm that they have it. With three nodes:
 ///
-/// | the leader waits for | called           | acknowledged writes survive | writes go on after |
+/// | the leader waits for | mode             | acknowledged writes survive | writes go on after |
 /// |----------------------|------------------|-----------------------------|--------------------|
 /// | nobody               | asynchronous     | no crash                    | two crashes        |
 /// | one follower         | semi-synchronous | one crash                   | one crash          |
 /// | all followers        | synchronous      | two crashes                 | no crash           |
 ///
-/// The names are those of Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6.
+/// The terminology follows Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6.
 ///
-/// Assumptions: a crash is noticed, and nobody takes a slow leader for a crashed one. A node that has crashed does not
-/// come back, and its disk is lost. The number of writes is bounded.
+/// Assumptions: every crash is detected, and a slow leader is never mistaken for a crashed one. A crashed node never
+/// recovers, and its disk is lost. The number of writes is bounded.
 struct SingleLeaderReplication<let nodes: Int>: Specification {
   /// How many followers must confirm a write before it is acknowledged.
   var confirmations = 1
@@ -47,7 +47,7 @@ struct SingleLeaderReplication<let nodes: Int>: Specification {
     } then: { s, follower in
       s.log[follower] += 1
     }
-    // The leader has the next write, and so have enough followers.
+    // The next write is stored on the leader and on enough followers.
     Action("Acknowledge", fairness: .weak) { s in
       s.hasLeader && s.log[s.leader] > s.acknowledged && s.log.count { $0 > s.acknowledged } > confirmations
     } then: { s in

@@ -1,14 +1,15 @@
 import DistCheck
 
-/// Retries that make overload metastable. A server at 80 % of its capacity runs well for a long time. Once a burst has made
-/// its queue so long that clients time out, their retries keep the queue long, although the load is as before.
+/// How retries make overload metastable. A server at 80 % utilisation can run smoothly for a long time. But once a
+/// burst makes the queue long enough for clients to time out, their retries keep it long even after the load
+/// returns to normal.
 ///
-/// Bronson, Aghayev, Charapko and Zhu (2021) call such failures metastable. This file follows their definition as described
-/// in the article "Metastable Failures in the Wild", 2022. ``MetastableFailure`` shows that such a failure can happen; this
-/// model says how long it lasts.
+/// Bronson, Aghayev, Charapko and Zhu (2021) call such failures metastable. This file follows their definition as
+/// described in the article "Metastable Failures in the Wild", 2022. ``MetastableFailure`` shows that such a failure is
+/// possible, while this model computes how long it lasts.
 ///
-/// Assumptions: arrivals are a Poisson process, and service times are exponential. A client times out exactly if it
-/// finds a long queue. It then sends more copies, which the server works on too.
+/// Assumptions: arrivals follow a Poisson process, and service times are exponentially distributed. A client times out
+/// if and only if the queue is long when it arrives. It then resends its request, and the server processes every copy.
 ///
 ///     distcheck Specs/retry-storm.swift -D retries=0...2 -D arrival=3...9 --plot storm.svg
 struct RetryStorm: Specification {
@@ -45,7 +46,7 @@ struct RetryStorm: Specification {
   }
 
   static var models: Models {
-    // The values are those of the formulas for a birth-death chain.
+    // The expected values come from the formulas for a birth-death chain.
     Model("one retry", RetryStorm()).expects("time to recover", in: 21309...21310).expects(
       "clients time out", in: 0.98687...0.98688)
     Model("no retries", RetryStorm(retries: 0)).expects("time to recover", in: 18...18.001).expects(

@@ -1,21 +1,21 @@
 import DistCheck
 
-/// Leader election on a unidirectional ring, using few messages. In each phase, at least half of the remaining nodes
-/// give up.
+/// Message-efficient leader election on a unidirectional ring. At least half of the remaining nodes drop out in
+/// each phase.
 ///
-/// The algorithm of Dolev, Klawe and Rodeh (1982), as specified in `leader_trace.pml` of the model checker Spin;
-/// messages and variables have the same names.
+/// The algorithm is due to Dolev, Klawe and Rodeh (1982). This file follows `leader_trace.pml` from the Spin model
+/// checker, and uses the same message and variable names.
 ///
-/// Each active node stands for a number, its own to begin with. In each phase it sends this number in a message `one`,
-/// and passes on what it receives as a message `two`. So it learns the numbers of the two active nodes behind it. If
-/// the nearer number is the largest of the three, the node stays active, and stands for that number from then on.
-/// Otherwise it gives up, and only passes messages on.
+/// Each active node holds a number, initially its own. In each phase, it sends this number in a `one` message, and
+/// forwards the number that it receives in a `two` message. It thus learns the numbers of its two nearest active
+/// predecessors. If the nearer predecessor's number is the largest of the three, the node adopts that number and stays
+/// active. Otherwise it drops out, and from then on only relays messages.
 ///
-/// Of two active neighbours at most one stays. So after at most log n phases a single node is left, and its number
-/// comes back to it. A phase takes two messages from each node.
+/// Two adjacent active nodes cannot both survive a phase. After at most log n phases, only one node remains, and it
+/// receives its own number. Each node sends two messages per phase.
 ///
-/// Assumptions: numbers are unique, messages are neither lost nor reordered, and nodes do not fail. No bounds are
-/// needed.
+/// Assumptions: numbers are unique, messages are neither lost nor reordered, and nodes do not fail. The state space is
+/// finite without any extra bounds.
 struct DolevKlaweRodeh<let nodes: Int>: Specification {
   var transport = Transport.fifo
   var numbersAreUnique = true
@@ -27,7 +27,7 @@ struct DolevKlaweRodeh<let nodes: Int>: Specification {
   struct State: BitwiseCopyable {
     var mynumber: Node.Map<Number>
     var active = Node.Set.all
-    /// The number that an active node stands for.
+    /// The number that each active node currently holds.
     var maximum: Node.Map<Number>
     /// The number of the active node that precedes each node on the ring.
     var neighbourR = Node.Map<Number?>(nil)
@@ -107,7 +107,7 @@ struct DolevKlaweRodeh<let nodes: Int>: Specification {
     Model("four nodes", DolevKlaweRodeh<4>()).expects(.holds, distinctStates: 408, generatedStates: 826, depth: 25)
     Model("five nodes", DolevKlaweRodeh<5>()).expects(.holds, distinctStates: 4_352, generatedStates: 10_976, depth: 31)
     Model("nodes have the same number", DolevKlaweRodeh<4>(numbersAreUnique: false)).refutes("one leader")
-    // A node compares numbers of different phases.
+    // A node compares numbers from different phases.
     Model("messages overtake each other", DolevKlaweRodeh<4>(transport: .unordered))
       .expects(.violates("the largest leads"))
     Model("a message is lost", DolevKlaweRodeh<4>(transport: .fifo.losing)).faults([.loss: 1])

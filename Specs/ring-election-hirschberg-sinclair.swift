@@ -1,20 +1,21 @@
 import DistCheck
 
-/// Leader election on a ring whose messages go both ways: a candidate first beats its neighbours, then all within
+/// Leader election on a bidirectional ring: a candidate must first beat its neighbours, then every processor within
 /// distance 2, then 4, and so on.
 ///
 /// The algorithm of Hirschberg and Sinclair (1980), as described in Baliukonis, "Leader Election in Asynchronous
 /// Rings", 2025, in https://github.com/krzysztof-turowski/distributed-framework. We use the same message names.
 ///
-/// A candidate sends its value in both directions, as far as `maxnum`. A processor with a larger value answers `no`.
-/// All others lose the election and pass the message on, and the last of them answers `ok`. After two `ok` the
-/// candidate doubles `maxnum`. When its own value comes back to it from around the ring, it has won.
+/// A candidate sends its value up to `maxnum` hops in each direction. A processor with a larger value replies `no`.
+/// Any other processor drops out of the election and forwards the message, or replies `ok` if it is the last hop.
+/// After receiving `ok` from both sides, the candidate doubles `maxnum`. It wins when its value travels all the way
+/// round the ring.
 ///
-/// A candidate that reaches `maxnum` has beaten every processor within half that distance. So there are few candidates
-/// left when messages go far, and O(n log n) messages are enough.
+/// A candidate that probes to distance `maxnum` has already beaten every processor within half that distance. Few
+/// candidates remain by the time messages travel far, so the algorithm needs only O(n log n) messages.
 ///
 /// Assumptions: values are unique, messages are not lost, and processors do not fail. Messages may overtake each other.
-/// All processors are candidates. No bounds are needed.
+/// All processors are candidates. The state space is finite without any extra bounds.
 struct HirschbergSinclair<let processors: Int>: Specification {
   var transport = Transport.unordered
   /// Whether no two processors have the same value.
@@ -26,7 +27,7 @@ struct HirschbergSinclair<let processors: Int>: Specification {
   typealias Distance = Bounded<1, 8>
   enum Status: Enumeration { case candidate, lost, won }
   enum Message: Equatable {
-    /// A value, and how much further it has to go.
+    /// A value and its remaining hop count.
     case from(Value, Distance)
     case ok(Value), no(Value)
   }
@@ -35,7 +36,7 @@ struct HirschbergSinclair<let processors: Int>: Specification {
     var myvalue: Processor.Map<Value>
     var status = Processor.Map<Status>(.candidate)
     var maxnum = Processor.Map<Distance>(1)
-    /// The candidates that have one `ok`, and wait for the other.
+    /// The candidates that have received one `ok` and are waiting for the second.
     var halfway = Processor.Set()
     var network: Network<10, Packet<Processor, Message>>
     /// How many messages have been sent.

@@ -1,14 +1,15 @@
 import DistCheck
 
-/// Leader election on a ring: names travel one way around, a larger one is stopped by a smaller, and whoever gets its
-/// own name back is the leader.
+/// Leader election on a unidirectional ring. Names are passed round the ring, and a node discards any name larger than
+/// its own. A node that receives its own name becomes the leader.
 ///
-/// The algorithm of Chang and Roberts (1979), as specified in Merz's PlusCal module `ChangRoberts`, which is part of
-/// https://github.com/tlaplus/Examples. Labels and names are those of the module. As in the module, the smallest name
-/// wins instead of the largest.
+/// The algorithm is due to Chang and Roberts (1979). This file follows Merz's PlusCal module `ChangRoberts` from
+/// https://github.com/tlaplus/Examples, and uses the same labels and identifiers. As in that module, the smallest name
+/// wins rather than the largest.
 ///
-/// Assumptions: messages are not lost, but may overtake each other; names are unique; nodes do not fail. No bounds are
-/// needed. Names rise or fall along the ring. For three nodes, there is no other order.
+/// Assumptions: messages may be reordered but are never lost, names are unique, and nodes do not fail. Names are
+/// arranged in increasing or decreasing order round the ring, which covers every arrangement of three nodes. The state
+/// space is finite without any extra bounds.
 ///
 /// You can prove, for any number of steps, that there is at most one leader and that the smallest name wins. For eight
 /// nodes:
@@ -23,7 +24,7 @@ struct RingElection<let nodes: Int>: Specification {
   /// Whether no two nodes have the same name. Otherwise the last node has the same name as the first.
   var namesAreUnique = true
   var passesSmaller = true
-  /// Whether names rise in the direction in which messages travel. Otherwise they fall.
+  /// Whether names increase, rather than decrease, in the direction in which messages travel.
   var namesRise = true
 
   struct State: BitwiseCopyable {

@@ -1,12 +1,12 @@
 import DistCheck
 
-/// Termination detection on a ring: a token that goes around tells node 0 whether all nodes have been passive.
+/// Termination detection on a ring: node 0 circulates a token to find out whether all nodes have become passive.
 ///
 /// The algorithm of Dijkstra, Feijen and van Gasteren (1983, EWD 840), as specified in Merz's module `EWD840`. We use
 /// the same actions and names.
 ///
 /// Assumptions: a message activates its receiver immediately, and the token is not lost. Only the steps that pass the
-/// token are fair. No bounds are needed.
+/// token are fair. The state space is finite without any extra bounds.
 struct RingTermination<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   /// Why the token may be passed.

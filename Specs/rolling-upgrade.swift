@@ -1,17 +1,18 @@
 import DistCheck
 
-/// A rolling upgrade: the nodes of a cluster get a new program one by one, while old and new nodes work together.
+/// A rolling upgrade: a cluster is upgraded one node at a time, so the old and new versions run side by side.
 ///
-/// The two phases are those of Kafka's documentation, "Upgrading" (https://kafka.apache.org/34/getting-started/upgrade).
-/// The new program reads two formats, and the old one only its own. So at first the new program goes on writing the old
-/// format, and a node can still be rolled back. The administrator activates the new format when all nodes can read it.
+/// The two phases follow "Upgrading" in Kafka's documentation (https://kafka.apache.org/34/getting-started/upgrade).
+/// The new version can read both formats, but the old version can read only the old format. Upgraded nodes therefore
+/// keep writing the old format at first, so that any node can still be rolled back. The administrator activates the new
+/// format once every node can read it.
 ///
-/// Asking the nodes for their versions is not enough, because somebody can roll a node back after it has answered. So a
-/// node that answers yes also pins its version, and refuses a rollback from then on. The pin is this model's addition.
+/// Polling the nodes for their versions is not enough, because a node could be rolled back after it replies. A node
+/// that reports the new version therefore also pins it, and refuses any later rollback. Pinning is our own addition.
 ///
-/// Assumptions: nodes stop only for the upgrade, and start again. A rollback and the copying of a record take one step
-/// each. No call is lost, and an agent beside each node answers even while the node is down. Only the number of
-/// rollbacks is bounded.
+/// Assumptions: nodes stop only to be upgraded, and always restart. Rolling back a node and replicating a record are
+/// each one atomic step. Calls are never lost, and each node has an agent that replies even while the node is down.
+/// Only the number of rollbacks is bounded.
 ///
 ///     distcheck fallacies Specs/rolling-upgrade.swift --model "no pin, and no rollback"
 struct RollingUpgrade<let nodes: Int>: Specification {
@@ -19,7 +20,7 @@ struct RollingUpgrade<let nodes: Int>: Specification {
   var hasTwoPhases = true
   /// Whether a node that has reported the new version refuses a rollback.
   var pins = true
-  /// Whether the administrator waits for a node to be back before it stops the next.
+  /// Whether the administrator waits for each node to restart before stopping the next.
   var waits = true
   var transport = Transport.unordered
 

@@ -1,29 +1,28 @@
 // distcheck: with simple-allocator.swift
 import DistCheck
 
-/// An allocator of resources that first decides in which order clients are to be served. Unlike ``SimpleAllocator`` it
-/// serves everybody although it is only weakly fair, and although clients keep what they hold until they have all that
-/// they asked for.
+/// A resource allocator that schedules clients before serving them. Unlike ``SimpleAllocator``, it serves every client
+/// under weak fairness alone, even if clients hold on to their resources until their requests are fully satisfied.
 ///
-/// Merz, "TLA+ Case Study: A Resource Allocator", 2004; actions and names as in his module `SchedulingAllocator`.
+/// Merz, "TLA+ Case Study: A Resource Allocator", 2004. The actions and names follow his module `SchedulingAllocator`.
 ///
-/// Assumptions: clients and allocator act on shared variables atomically. Requests can be met in parts, and out of
-/// order where nobody earlier in the schedule wants the same. Nothing has to be bounded, but there are at most four
-/// clients.
+/// Assumptions: the clients and the allocator access shared variables atomically. A request can be granted in
+/// instalments, and out of turn if no client earlier in the schedule needs the same resources. The state space is
+/// finite without extra bounds, but the model supports at most four clients.
 struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification {
   typealias Client = ID<Clients, clients>
   typealias Simple = SimpleAllocator<clients, resources>
   typealias Resource = Simple.Resource
-  /// One of the orders in which up to four clients can be arranged.
+  /// A permutation of up to four clients.
   typealias Order = Bounded<0, 23>
 
   /// Whether resources are reserved for clients that are earlier in the schedule.
   var keepsToSchedule = true
 
   struct State: Variables {
-    /// What each client has asked for and not got yet.
+    /// The resources that each client has requested but not yet received.
     var unsat = Client.Map<Resource.Set>([])
-    /// What each client holds.
+    /// The resources that each client holds.
     var alloc = Client.Map<Resource.Set>([])
     /// The order in which clients are served.
     var sched = Queue<clients, Client>()

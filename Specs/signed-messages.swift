@@ -26,7 +26,7 @@ struct SignedMessages<let n: Int, let m: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var traitors: General.Set
-    /// What the commander wants, if he is loyal.
+    /// The commander's intended order, if he is loyal.
     var order: Order
     var round: Bounded<1, n> = 1
     /// The generals who had signed each order when a loyal lieutenant first received it. The set is empty if he has not
@@ -56,7 +56,7 @@ struct SignedMessages<let n: Int, let m: Int>: Specification {
         }
     }
 
-    /// Whether an order with these signatures is new to loyal lieutenant i, and in time.
+    /// Whether an order with these signatures is new to loyal lieutenant i and has arrived in time.
     func accepts(_ i: General, _ v: Order, _ signers: General.Set) -> Bool {
       signers.count == round.value && !isOver && loyalLieutenants.contains(i) && signatures[v][i].isEmpty
         && !signers.contains(i)
@@ -160,7 +160,7 @@ struct SignedMessages<let n: Int, let m: Int>: Specification {
       .expects(.holds, distinctStates: 26_724, generatedStates: 33_156, depth: 9)
     Model("forged signatures", SignedMessages<3, 1>(canForge: true))
       .refutes("IC1: loyal lieutenants obey the same order")
-    // In the last round a traitor shows an order to one lieutenant, who cannot send it on any more.
+    // A traitor sends an order to one lieutenant in the last round, when it is too late to forward it.
     Model("a round too few", SignedMessages<3, 1>(rounds: 1))
       .refutes("IC1: loyal lieutenants obey the same order")
     Model("SM(1) with two traitors", SignedMessages<4, 1>(traitors: 2))

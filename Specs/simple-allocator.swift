@@ -2,26 +2,26 @@ import DistCheck
 
 /// A resource allocator that grants free resources to the clients that have asked for them, in no particular order.
 ///
-/// Merz, "TLA+ Case Study: A Resource Allocator", 2004; actions and names as in his module `SimpleAllocator`. Its
-/// successor is ``SchedulingAllocator``.
+/// Merz, "TLA+ Case Study: A Resource Allocator", 2004. The actions and names follow his module `SimpleAllocator`.
+/// ``SchedulingAllocator`` refines this specification.
 ///
-/// Assumptions: clients and allocator act on shared variables atomically. Requests can be met in parts. No bounds are
-/// needed.
+/// Assumptions: the clients and the allocator access shared variables atomically. A request can be granted in
+/// instalments. The state space is finite without any extra bounds.
 struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
   typealias Client = ID<Clients, clients>
   enum Resources {}
   typealias Resource = ID<Resources, resources>
 
-  /// Whether a client has to return what it holds even before it has got all that it asked for. The module's
-  /// `SimpleAllocator` demands it, its `SimpleAllocator2` does not.
+  /// Whether a client must return its resources even if its request is only partly satisfied. The module's
+  /// `SimpleAllocator` requires this, but `SimpleAllocator2` does not.
   var returnsUnsatisfied = true
   /// Whether the allocator checks that a resource is free before it grants it.
   var looksForFree = true
 
   struct State: Variables {
-    /// What each client has asked for and not got yet.
+    /// The resources that each client has requested but not yet received.
     var unsat = Client.Map<Resource.Set>([])
-    /// What each client holds.
+    /// The resources that each client holds.
     var alloc = Client.Map<Resource.Set>([])
 
     var available: Resource.Set { Resource.Set { r in !alloc.contains { $0.contains(r) } } }

@@ -1,22 +1,23 @@
 import DistCheck
 
-/// How an observer finds out that a system has terminated, or that processes are in a deadlock. If it asks one process
-/// after the other, it can find a deadlock that never existed. With a snapshot it cannot.
+/// Detecting termination and deadlock. An observer that polls the processes one at a time may report a deadlock that
+/// never existed. A consistent snapshot prevents this.
 ///
 /// Chandy and Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems", 1985. Termination and
-/// deadlock are stable: once true, they stay true. The recorded state lies between the beginning and the end of the
-/// snapshot. So a property that holds when the snapshot begins is detected, and a detected property holds when it ends.
+/// deadlock are stable properties: once true, they remain true. The recorded state lies between the states at the start
+/// and the end of the snapshot. Any stable property that holds at the start is therefore detected, and any that is
+/// detected holds at the end.
 ///
-/// The observed processes ask each other questions. While a process waits for an answer, it answers nobody. In a
-/// deadlock each process owes an answer to another one, in a cycle. In a system that has terminated all processes are
-/// idle. Then no message is in flight, since the sender of a question waits for the answer. So the observer need not
-/// know the channels.
+/// The observed processes send each other questions, and a process cannot answer while it is waiting for an answer
+/// itself. A deadlock is a cycle of processes, each waiting for the next. The system has terminated when all processes
+/// are idle. No messages can be in flight at that point, because the sender of a question always waits for the answer,
+/// so the observer does not need the channel states.
 ///
-/// The snapshot is that of ``LaiYang``. Messages are red if their sender has already recorded its state. A process that
-/// has not yet recorded its own does so before it receives a red message. Without this rule the snapshot is a mere
-/// poll.
+/// The snapshot uses the ``LaiYang`` algorithm. A message is red if its sender had already recorded its state, and a
+/// process must record its own state before receiving a red message. Without this rule, the snapshot would be no better
+/// than polling.
 ///
-/// Assumptions: messages are not lost, but can overtake each other. No bounds are needed.
+/// Assumptions: messages are not lost, but can overtake each other. The state space is finite without any extra bounds.
 struct SnapshotDetection<let processes: Int>: Specification {
   /// Whether a process records its state before it receives a red message. Otherwise it waits for the observer.
   var recordsBeforeRed = true
@@ -91,8 +92,7 @@ struct SnapshotDetection<let processes: Int>: Specification {
 
   func hasTerminated(_ states: Process.Map<ProcessState>) -> Bool { states.allSatisfy { $0.activity == .idle } }
 
-  /// The processes that never get their answer, because the one that owes it never gets its own. They are on a cycle,
-  /// or wait for a process that is.
+  /// The processes that are blocked forever, because they are part of a wait-for cycle or are waiting on one.
   func deadlocked(_ states: Process.Map<ProcessState>) -> Process.Set {
     var set = Process.Set.all
     for _ in Process.all {
@@ -140,7 +140,7 @@ struct SnapshotDetection<let processes: Int>: Specification {
     Model("two processes", SnapshotDetection<2>()).expects(.holds, distinctStates: 457, generatedStates: 955, depth: 15)
     Model("three processes", SnapshotDetection<3>())
       .expects(.holds, distinctStates: 68_102, generatedStates: 221_293, depth: 22)
-    // Here messages keep their order, which does not help. A process is polled as idle, and woken afterwards.
+    // FIFO delivery does not help: a process can be idle when it is polled, and be woken afterwards.
     Model("false termination in a poll", SnapshotDetection<2>(recordsBeforeRed: false, transport: .fifo))
       .expects(.violates("a termination that is found is real"))
     // Two waits at different times look like a cycle.

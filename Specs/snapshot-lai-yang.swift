@@ -1,21 +1,21 @@
 // distcheck: with snapshot.swift
 import DistCheck
 
-/// A snapshot of a system whose messages can overtake each other. There are no markers. Instead each message says
-/// whether its sender had already recorded its state.
+/// A snapshot algorithm for non-FIFO channels. Instead of using markers, it tags each message to show whether the
+/// sender had already recorded its state.
 ///
-/// The algorithm of Lai and Yang (1987), as described in Mattern, "Virtual Time and Global States of Distributed
-/// Systems", 1989. The observed system and the theorem are those of ``ChandyLamport``.
+/// The algorithm is due to Lai and Yang (1987), as described in Mattern, "Virtual Time and Global States of Distributed
+/// Systems", 1989. The observed system and the theorem are the same as in ``ChandyLamport``.
 ///
-/// In the beginning all processes are white. Each records its state when it likes, and is red from then on. A message
-/// has the colour of its sender. Before a white process receives a red message, it records its state. So no message is
-/// received before the snapshot and sent after it.
+/// Every process starts out white, and turns red when it records its state, which it may do at any time. Each message
+/// takes the colour of its sender. A white process must record its state before receiving a red message. This ensures
+/// that no message is sent after the snapshot but received before it.
 ///
-/// White processes keep lists of the messages that they have sent and received. A message that is in the sender's list
-/// and not in the receiver's was in flight: it belongs to the state of the channel.
+/// White processes log the messages that they send and receive. A message that appears in the sender's log but not in
+/// the receiver's was in flight, and is part of the channel state.
 ///
-/// Assumptions: channels lose nothing. Coins are all alike, so a list is just a number. These numbers are bounded, and
-/// so is what happens during a snapshot.
+/// Assumptions: channels are lossless. Messages carry identical coins, so each log is just a count. These counts are
+/// bounded, as is the number of events during a snapshot.
 struct LaiYang<let processes: Int>: Specification {
   var coins = 2
   /// A white process sends at most this many coins to each other process.
@@ -39,7 +39,7 @@ struct LaiYang<let processes: Int>: Specification {
     var sent = Process.Map(Process.Map<Coins>(0))
     var received = Process.Map(Process.Map<Coins>(0))
     var recordedPurse = Process.Map<Coins>(0)
-    /// What has happened since the snapshot began, for the properties.
+    /// The events since the snapshot began. Only the properties read this.
     var payments = Payments<processes>()
 
     var snapshot: GlobalState { GlobalState(purse: recordedPurse) { p, q in sent[p][q] - received[q][p] } }
@@ -99,7 +99,7 @@ struct LaiYang<let processes: Int>: Specification {
     Model("two processes", LaiYang<2>()).expects(.holds, distinctStates: 2_352, generatedStates: 2_389, depth: 17)
     Model("three processes", LaiYang<3>(maxSent: 1, maxEvents: 4))
       .expects(.holds, distinctStates: 94_374, generatedStates: 123_435, depth: 21)
-    // A coin is sent after its sender has recorded it, and received before its receiver does. So it is recorded twice.
+    // A coin is sent after the sender records its state, but arrives before the receiver does so, and is counted twice.
     Model("white processes receive red messages", LaiYang<2>(recordsBeforeRed: false))
       .expects(.violates("the system could have been in the recorded state"))
   }

@@ -1,22 +1,23 @@
 import DistCheck
 
-/// A snapshot of a running system. Processes record their own states at different times, and go on working meanwhile.
-/// They also record the messages that are in flight. Together this is a state that the system could have been in.
+/// A consistent snapshot of a running system. Without pausing, the processes record their own states at different
+/// times, along with the messages in flight. The result is a global state that the system could have been in.
 ///
 /// Chandy and Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems", 1985. Actions are
 /// named as in the proof by Fiedler and Traytel in Isabelle's Archive of Formal Proofs, `Chandy_Lamport`, 2020.
 ///
-/// A process records its own state, and at once sends a marker to all others. A process that receives a marker records
-/// its state as well, unless it has done so already. Then it also knows the state of the channel on which the marker
-/// came: the messages that arrived there after its own recording and before the marker.
+/// A process records its state and immediately sends a marker to every other process. On receiving a marker, a process
+/// records its own state if it has not already done so. It also records the state of the channel that carried the
+/// marker: the messages that arrived on that channel after it recorded its state and before the marker.
 ///
-/// The theorem: the recorded state lies between the beginning and the end of the snapshot, on an execution
-/// with the same events in another order. In the proof, the prerecording events come first: those of processes that had
-/// not yet recorded their states. ``Payments`` reorders each execution in this way. It checks that every event is still
-/// possible there, and that both states are reached.
+/// The paper's theorem states that the events can be reordered into an execution that passes through the recorded state
+/// between the start and the end of the snapshot. The proof moves the prerecording events, which a process performs
+/// before recording its state, to the front. ``Payments`` reorders each execution in this way, and checks that every
+/// event is still enabled and that both the recorded state and the final state are reached.
 ///
-/// Assumptions: channels lose nothing and keep the order. Any process can start the snapshot, and several can do so at
-/// once. The observed system moves coins. How much it does during a snapshot is bounded.
+/// Assumptions: channels are FIFO and lossless. Any process can initiate the snapshot, and several may do so
+/// concurrently. The observed system transfers coins between processes. The number of events during a snapshot
+/// is bounded.
 struct ChandyLamport<let processes: Int>: Specification {
   var coins = 1
   /// After this many events during a snapshot no more coins are sent.
@@ -34,7 +35,7 @@ struct ChandyLamport<let processes: Int>: Specification {
     var recorded = Process.Set()
     var markers = Process.Map<Process.Set>([])
     var snapshot = GlobalState()
-    /// What has happened since the snapshot began, for the properties.
+    /// The events since the snapshot began. Only the properties read this.
     var payments = Payments<processes>()
 
     var isComplete: Bool { Process.all.allSatisfy { p in markers[p].count == processes - 1 } }
@@ -112,7 +113,7 @@ struct ChandyLamport<let processes: Int>: Specification {
 
 typealias Coins = Bounded<0, 3>
 
-/// The observed system, in which processes send each other coins: what has happened since the snapshot began.
+/// The observed system, in which processes send each other coins, and its history since the snapshot began.
 struct Payments<let processes: Int>: BitwiseCopyable {
   enum Processes {}
   typealias Process = ID<Processes, processes>
@@ -149,7 +150,7 @@ struct Payments<let processes: Int>: BitwiseCopyable {
   var start = GlobalState()
   var log = Log<14, Entry>()
 
-  /// Notes an event, once some process has recorded its state.
+  /// Logs an event if any process has already recorded its state.
   mutating func add(_ event: Event, recorded: Process.Set) {
     if !recorded.isEmpty { log.append(Entry(event: event, isPostrecording: recorded.contains(event.process))) }
   }

@@ -11,7 +11,7 @@ import DistCheck
 /// represents infinity.
 struct SpanningTree<let nodes: Int, let infinity: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
-  /// `infinity`, the module's `MaxCardinality`, says that no path to the root is known.
+  /// `infinity` (`MaxCardinality` in the module) means that no path to the root is known.
   typealias Distance = Bounded<0, infinity>
 
   /// Whether each step brings a node closer to the root.
@@ -53,7 +53,7 @@ struct SpanningTree<let nodes: Int, let infinity: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    // Node n learns of a path of length d, through m. It need not be the shortest: m's distance may be an old one.
+    // Node n learns of a path of length d through m. It may not be the shortest, because m's distance can be stale.
     Action("Next", for: Node.self, Node.self, Distance.self, fairness: .weak) { s, n, m, d in
       s.nbrs[n].contains(m) && s.dist[m] < d && (d < s.dist[n] || d == s.dist[n] && !comesCloser)
     } then: { s, n, m, d in

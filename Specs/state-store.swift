@@ -4,27 +4,27 @@ import DistCheck
 /// grows while all workers are paused.
 ///
 /// The idea is from Laarman, van de Pol, Weber, "Boosting Multi-Core Reachability Performance with Shared Hash Tables",
-/// 2010. The way that the table grows is our own. Names are those of `Sources/Engine/Search`: the stores in `Storage`,
-/// `Expander` and `BreadthFirstSearch`.
+/// 2010, but the resizing scheme is our own. The names match the code in `Sources/Engine/Search`: see `Expander`,
+/// `BreadthFirstSearch` and the stores in `Storage`.
 ///
-/// A worker takes a block of work, looks up the resulting state, claims room for it, and inserts it. To insert, it
-/// loads a slot, fills it by compare-and-exchange if it is empty, and tries the next slot if it holds another state. A
-/// worker that finds no room asks all workers to pause (`rest`) at the end of their blocks. They then move the entries
-/// to a larger table together, and resume. `CompactStore` keeps the state in the entry. In `FullStore`, the entry
-/// points to the state's words.
+/// A worker takes a block of work, looks up the resulting state, claims space for it, and inserts it. Insertion uses
+/// linear probing: the worker loads a slot, fills it by compare-and-exchange if it is empty, and moves on if it holds a
+/// different state. A worker that runs out of space asks all workers to pause (`rest`) after their current blocks.
+/// Together they migrate the entries to a larger table, and then resume. `CompactStore` stores each state inline in its
+/// entry, whereas a `FullStore` entry points to the state's words.
 ///
 /// Assumptions: atomic operations are sequentially consistent, each is a separate action, and a state's words are
 /// written one at a time. The real code uses the weaker acquire and release orderings. We rely on them to guarantee
 /// that the reader of an entry sees all earlier writes. Hashes collide as much as possible, in both slot and tag.
 ///
-/// Bounds: each block has one successor, which can be any state. There are a few slots, of which three quarters may be
-/// used. Not modelled: running out of memory, and the trees of `CompactStore`, whose nodes are numbered in the same
-/// way.
+/// Bounds: each block has one successor, which can be any state. The table has only a few slots, and a maximum load
+/// factor of three quarters. Not modelled: running out of memory, and the trees in `CompactStore`, whose nodes are
+/// numbered by the same mechanism.
 struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specification {
   enum Storage: Enumeration { case compact, full }
 
   var storage = Storage.compact
-  /// How many slots there are at first, and how many blocks of work.
+  /// The initial number of slots, and the number of work blocks.
   var firstSlots = 2
   var blocks = 4
 
@@ -56,7 +56,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
   /// At most two tables are in memory, and they are used alternately.
   typealias Table = ID<Tables, 2>
   enum Places {}
-  /// Where a worker can put a state's words; it has as many places as there are states.
+  /// A location where a worker can store a state's words. Each worker has one location per possible state.
   typealias Place = ID<Places, states>
 
   enum Entry: BitwiseCopyable, Equatable {
@@ -543,7 +543,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     Model("compact, three workers", StateStore<3, 3, 9>())
     Model("full, three workers", StateStore<3, 3, 9>(storage: .full, blocks: 3))
 
-    // Another worker writes over the slot.
+    // Another worker overwrites the slot.
     Model("a store instead of an exchange", StateStore<2, 4, 9>(firstSlots: 4, exchanges: false))
       .expects(.violates("what was inserted is found"))
     Model("a store of the same state", StateStore<2, 1, 9>(firstSlots: 4, exchanges: false))

@@ -1,19 +1,20 @@
 import DistCheck
 
-/// How soon SWIM finds a crash: in each period, every live member pings one other member. The expected time until somebody
-/// pings the crashed member stays below e / (e - 1) periods, however large the group is.
+/// How quickly SWIM detects a crash. In each period, every live member pings one other member. Regardless of the group
+/// size, the expected time until the crashed member is pinged is less than e / (e - 1) periods.
 ///
 /// Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", 2002.
-/// Members choose at random, or go through the others in their own random order, which bounds the time.
+/// Members either pick targets at random, or go round-robin through their own shuffled lists, which bounds the
+/// worst-case detection time.
 ///
-/// Assumptions: no message is lost, and all members begin their orders just after the crash.
+/// Assumptions: no messages are lost, and every member starts a new pass through its list just after the crash.
 struct SWIMDetection: Specification {
   var members = 6
   var isRoundRobin = false
 
   struct State: Variables {
     var chance = Chance()
-    /// In a round robin, how many others each member has pinged.
+    /// The number of peers that each member has pinged so far in round-robin mode.
     var pinged: Bounded<0, 30> = 0
     var isFound = false
   }
@@ -44,8 +45,8 @@ struct SWIMDetection: Specification {
   }
 }
 
-/// How often SWIM suspects a live member: only if the ping or its answer is lost, and so is one of the four messages by way
-/// of each helper.
+/// How often SWIM suspects a live member. This happens only if the direct ping or its ack is lost, and every indirect
+/// probe also loses one of its four messages.
 ///
 /// Assumptions: messages are lost independently. A member that is merely slow breaks that assumption.
 struct SWIMSuspicion: Specification {

@@ -1,17 +1,18 @@
 import DistCheck
 
-/// SWIM's probe, message by message. A member that gets no answer to its ping asks k others to ping for it. So a bad
-/// link or a lost message does not make it suspect a member that is alive.
+/// A message-level model of SWIM's probe. If a ping goes unanswered, the prober asks k other members to ping the target
+/// on its behalf. This keeps a single bad link or lost message from causing a false suspicion.
 ///
 /// Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", 2002,
-/// section 3.1, with the suspicion of section 4.2. ``SWIM`` takes a probe as one step, and follows the suspicion.
+/// section 3.1, with the suspicion mechanism of section 4.2. ``SWIM`` treats a probe as one step, and models what
+/// happens once a member is suspected.
 ///
-/// A protocol period begins with a ping. If no ack has come after one round trip, the prober sends a ping-req to k
-/// other members. Each of them pings the target, and passes the ack on. That takes two more round trips. If no ack at
-/// all has come by the end of the period, the prober suspects the target. Each message has the number of its period.
+/// Each protocol period begins with a ping. If no ack arrives within one round trip, the prober sends a ping-req to k
+/// other members. Each of them pings the target and relays the ack, which takes two more round trips. If the prober has
+/// received no ack by the end of the period, it suspects the target. Every message carries its period number.
 ///
-/// Assumptions: a message takes one tick, unless a fault loses or delays it. A crashed member does not return. Bounds:
-/// the first member probes the second, for two periods.
+/// Assumptions: each message takes one tick, unless a fault drops or delays it. Crashed members never recover. Bounds:
+/// the first member probes the second for two periods.
 struct SWIMProbes<let members: Int>: Specification {
   /// How many members are asked for an indirect ping.
   var k = 1
@@ -31,7 +32,7 @@ struct SWIMProbes<let members: Int>: Specification {
   enum Phase: Enumeration { case idle, direct, indirect, acknowledged }
 
   struct State: Variables {
-    // The state of the member that probes.
+    // The prober's state.
     var period: Period = 0
     var clock: Bounded<0, 6> = 0
     var phase = Phase.idle

@@ -1,19 +1,20 @@
 import DistCheck
 
-/// SWIM with members that restart and rejoin under their old names. A restarted member has forgotten its incarnation
-/// number, so its "alive" looks older than the news of its death. It has to hear that news before it can refute it.
+/// SWIM with members that restart and rejoin under their old names. A restarted member has lost its incarnation number,
+/// so its "alive" message looks older than the report of its death. It cannot refute that report until it receives it.
 ///
-/// ``SWIM`` has the protocol of Das, Gupta and Motivala, 2002, in which death is final. Here, as in HashiCorp's library
-/// memberlist, "dead" has an incarnation number too, and a higher number overrides it. A member joins by a *push/pull*:
-/// it exchanges all that it knows with one other member, its seed.
+/// ``SWIM`` models the original protocol (Das, Gupta and Motivala, 2002), in which death is final. Here, as in
+/// HashiCorp's memberlist library, a "dead" message also carries an incarnation number, and a higher number overrides
+/// it. A member joins through a *push/pull*, a full state exchange with one other member, called its seed.
 ///
-/// If the seed has restarted too, it may know nothing of the death. So a member that hears an outdated "alive" gossips
-/// its accusation again. That rule is proposed in https://github.com/hashicorp/memberlist/pull/345. Without it, only a
-/// later push/pull brings the member back. With more faults, the group needs periodic push/pull in any case.
+/// If the seed has also restarted, it may not know that the member was declared dead. To handle this, any member that
+/// receives a stale "alive" message gossips its accusation again, as proposed in
+/// https://github.com/hashicorp/memberlist/pull/345. Without this rule, the member is not readmitted until a later
+/// push/pull. With more faults, periodic push/pull is needed even with the rule.
 ///
-/// Assumptions: a member gossips each piece of news once to every other address, even to that of a dead member. A
-/// suspicion may expire at any time. A crashed member may stay down forever. Bounds: every member can crash, but the
-/// state has only the news about the first one, the *subject*. The fault budget bounds the incarnation numbers.
+/// Assumptions: a member gossips each update once to every other member, including dead ones. A suspicion may expire at
+/// any time. A crashed member may stay down forever. Bounds: any member can crash, but the model tracks updates only
+/// about the first member, called the *subject*. The fault budget bounds the incarnation numbers.
 struct SWIMRejoin<let members: Int>: Specification {
   /// Whether a member that hears an outdated "alive" gossips its "suspect" or "dead" again.
   var repeatsAccusations = true
@@ -31,7 +32,7 @@ struct SWIMRejoin<let members: Int>: Specification {
   struct State: Variables {
     /// What each member knows of the subject; nil if the subject is not on its list.
     var known = Member.Map<News?>(News())
-    /// Whom each member has yet to tell.
+    /// The peers that each member still has to gossip to.
     var untold = Member.Map(Member.Set())
     var late = Network<2, Packet<Member, News>>(.unordered)
     var up = Member.Set.all
@@ -154,7 +155,7 @@ struct SWIMRejoin<let members: Int>: Specification {
           || before.late.contains { $0.body.incarnation == number }
       }
     }
-    // Otherwise refutations and repeated accusations could keep each other going.
+    // Otherwise refutations and repeated accusations could trigger each other forever.
     Step("a member refutes only news that is not outdated") { before, after in
       guard let old = before.known[subject], let new = after.known[subject], new != old else { return true }
       func isCurrent(_ news: News?) -> Bool { news.map { $0 != old && $0.incarnation >= old.incarnation } ?? false }
@@ -193,7 +194,7 @@ struct SWIMRejoin<let members: Int>: Specification {
     Model("two crashes and a false suspicion", SWIMRejoin<3>()).faults([.crash: 2, .pause: 1]).refutes(rejoins)
     Model("two crashes and a false suspicion, with push/pull", SWIMRejoin<3>(hasPeriodicPushPull: true))
       .faults([.crash: 2, .pause: 1])
-    // Gossip alone promises nothing if every copy of a message is lost.
+    // Gossip alone guarantees nothing if every copy of a message is lost.
     Model("lost gossip", SWIMRejoin<2>()).faults([.crash: 1, .loss: 1]).expects(.violates(rejoins))
     Model("lost gossip, with push/pull", SWIMRejoin<2>(hasPeriodicPushPull: true)).faults([.crash: 1, .loss: .max])
 

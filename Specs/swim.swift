@@ -1,22 +1,23 @@
 import DistCheck
 
-/// SWIM: the members of a group probe each other, and pass on who has failed. A member that does not answer is only
-/// suspected at first. So it has time to object before it is declared dead.
+/// SWIM: group members probe each other and gossip about failures. An unresponsive member is first marked as suspect,
+/// which gives it time to refute the suspicion before it is declared dead.
 ///
 /// Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", 2002.
 /// `Probe` and `Expire` are named as in Halterman's TLA+ module `SWIM`.
 ///
-/// A probe and its answer also carry what the two members know of all others. So a suspect hears of the suspicion, and
-/// answers that it is alive. An incarnation number tells this new "alive" from those before the suspicion. Only the
-/// member itself raises its number, and only when it is suspected.
+/// Membership information is piggybacked on every probe and reply. A suspected member thus learns of the
+/// suspicion, and responds by announcing that it is alive. An incarnation number distinguishes this
+/// announcement from those made before the suspicion. Only the member itself can increment its incarnation
+/// number, and it does so only when suspected.
 ///
-/// Assumptions: all members know each other from the beginning, and a crashed member does not return. A probe stands
-/// for a ping and for the pings by way of other members, and is lost if all of them are; ``SWIMProbes`` has these
-/// messages. Members probe the others in turn, so the time that a suspect has is counted in probes. ``SWIMRejoin`` has
-/// members that return.
+/// Assumptions: all members know each other from the start, and crashed members never recover (but see ``SWIMRejoin``).
+/// A probe represents both the direct ping and the indirect pings, and is lost only if all of them are lost.
+/// ``SWIMProbes`` models the individual messages. Members probe each other in turn, so the suspicion timeout is
+/// measured in probes.
 struct SWIM<let members: Int>: Specification {
-  /// The number of further probes after which a suspect is declared dead. With 0 nobody is suspected: one lost probe
-  /// means death.
+  /// The number of further probes after which a suspect is declared dead. If it is 0, there is no suspicion phase, and
+  /// a member is declared dead after one lost probe.
   var patience = 1
   var raisesIncarnation = true
   /// Whether "suspect" overrides "alive" if both have the same incarnation number.
@@ -62,7 +63,7 @@ struct SWIM<let members: Int>: Specification {
     }
   }
 
-  /// Member i hears all that member j knows. If it is suspected itself, it objects.
+  /// Member i merges member j's membership information into its own, and refutes any suspicion about itself.
   func hear(_ s: inout State, _ i: Member, from j: Member) {
     for k in Member.all where overrides(s.opinions[j][k], s.opinions[i][k]) {
       s.opinions[i][k] = s.opinions[j][k]
@@ -147,7 +148,7 @@ struct SWIM<let members: Int>: Specification {
           return new == old || s.opinions.contains { $0[j] == .suspect(old) }
         }
       }
-      // This ensures that what a member knows does not depend on the order in which it has heard the news.
+      // This ensures that a member's view does not depend on the order in which updates arrive.
       Always("of two opinions, exactly one overrides the other") { s in
         s.opinions.allSatisfy { a in
           s.opinions.allSatisfy { b in
@@ -181,7 +182,7 @@ struct SWIM<let members: Int>: Specification {
     // The suspect answers, but its "alive" looks like the old one.
     Model("no incarnations", SWIM<3>(raisesIncarnation: false)).faults([.loss: 1])
       .expects(.violates("no live member is declared dead"))
-    // Members that have not noticed a crash yet clear the suspicion of those that have, repeatedly.
+    // Members that have not yet noticed a crash keep clearing the suspicions of those that have.
     Model("no incarnations, and alive wins", SWIM<3>(raisesIncarnation: false, suspicionWins: false))
       .faults([.crash: 1]).refutes("everybody knows who is alive")
     Model("two crashes", SWIM<3>()).faults([.crash: 2]).checking(

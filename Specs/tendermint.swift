@@ -1,37 +1,39 @@
 import DistCheck
 
-/// Tendermint: processes agree on a value in two voting steps, although some of them are faulty and may do anything. At
-/// the end of a round they wait until everybody knows what somebody may have locked.
+/// Tendermint: processes agree on a value in two voting steps, even if some of them are faulty and behave arbitrarily.
+/// At the end of each round, they wait long enough for every process to learn of any value that may have been locked.
 ///
 /// Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus", 2018, algorithm 1; we use its names and line
 /// numbers. The TLA+ module TendermintAcc by Milosevic and Konnov follows the same lines.
 ///
-/// A process locks a value when a quorum has prevoted for it, and then precommits. A quorum of precommits decides. By
-/// then, so many processes are locked that no other value can get a quorum of prevotes. A process gives up its lock
-/// only for a proof-of-lock change: a proposal whose validRound is not before its lockedRound, with the prevotes of
-/// that round.
+/// When a quorum prevotes for a value, a process locks that value and precommits it. The value is decided once a quorum
+/// has precommitted it. By then, enough processes are locked that no other value can gather a quorum of prevotes. A
+/// process releases its lock only on seeing a proof-of-lock change: a proposal whose validRound is at least the
+/// process's lockedRound, backed by the prevotes from that round.
 ///
-/// A proposer has to know the latest lock, or else the locked process rejects its proposal. That is what validValue is
-/// for. A process that has precommitted nil still notes which value got a quorum of prevotes, until the round ends.
-/// ``HotStuff`` has a third phase instead, and need not wait.
+/// A proposer must know about the latest lock, or the locked process will reject its proposal. This is the purpose of
+/// validValue: until the round ends, a process records any value that gets a quorum of prevotes, even if it has already
+/// precommitted nil. ``HotStuff`` avoids the wait by adding a third phase.
 ///
-/// Assumptions: at most f of 3f + 1 processes are faulty, and nobody can sign for another. Faulty processes have no
-/// state. Their votes are modelled by an action. They vote for anything, and faulty proposers propose anything.
+/// Assumptions: at most f of 3f + 1 processes are faulty, and signatures cannot be forged. Faulty processes are
+/// stateless, and their votes are modelled by an action. They can vote for any value, and a faulty proposer can propose
+/// any value.
 ///
-/// There is one height, with two values, both valid. Rounds are bounded, and end for all processes at once. As in
-/// ``HotStuff``, nothing is lost by that. Timeouts need not wait for votes, as lines 34 and 47 do. A vote for nil is a
-/// step without a vote. A process keeps voting after it has decided.
+/// The model covers one height and two values, both valid. Rounds are bounded, and all processes leave a round
+/// simultaneously. As in ``HotStuff``, this loses no generality. Unlike in lines 34 and 47, a timeout does not have to
+/// wait for votes. Voting for nil is modelled as moving to the next step without voting. A process keeps voting after
+/// it has decided.
 ///
-/// Liveness: timeouts grow with each round, until they are longer than messages take. In the last round none expires.
+/// Liveness: timeouts grow with each round until they exceed the message delay. No timeout expires in the last round.
 struct Tendermint<let correct: Int>: Specification {
-  /// How many processes are faulty, besides the correct ones.
+  /// The number of faulty processes, in addition to the correct ones.
   var f = 1
-  /// Rounds begin with 0, and there are up to three.
+  /// There are up to three rounds, numbered from 0.
   var lastRound = 1
-  /// Whether a round lasts until everybody has received the prevotes that anybody has received.
+  /// Whether a round lasts until every prevote that has reached one process has reached them all.
   var timeoutsSuffice = true
   var keepsLock = true
-  /// Whether a proposal with a validRound counts only with the prevotes of that round.
+  /// Whether a proposal with a validRound must be backed by the prevotes from that round.
   var checksProof = true
   /// Whether a proposer proposes its validValue. Otherwise it proposes its lockedValue.
   var proposesValidValue = true
@@ -191,7 +193,7 @@ struct Tendermint<let correct: Int>: Specification {
           s.precommits[v].allSatisfy { p in s.lockedValue[p] == v && s.lockedRound[p] == s.round }
         }
       }
-      // Line 36 applies once in a round. A process that used it up before its prevote would never precommit the value.
+      // Line 36 fires only once per round. If it fired before the prevote, the process would never precommit the value.
       Always("a process with a validValue of this round has precommitted") { s in
         Process.all.allSatisfy { p in s.validRound[p] < s.round || s.step[p] == .precommit }
       }
@@ -246,7 +248,7 @@ struct Tendermint<let correct: Int>: Specification {
     Model("no timeouts", Tendermint<3>()).symmetric()
       .fairness(.none, of: "OnTimeoutPropose", "OnTimeoutPrevote", "OnTimeoutPrecommit")
       .expects(.violates("all decide"))
-    // One process has locked a value, and the next proposer does not know.
+    // One process has locked a value, but the next proposer is unaware of the lock.
     Model("short timeouts", Tendermint<3>(timeoutsSuffice: false)).symmetric().expects(.violates("all decide"))
     // A proposer that has precommitted nil proposes a value that conflicts with another process's lock.
     Model("no validValue", Tendermint<3>(proposesValidValue: false)).symmetric().expects(.violates("all decide"))
@@ -280,7 +282,7 @@ struct Tendermint<let correct: Int>: Specification {
       "Prevote(p1, v0*)"
       "Precommit(p0, v0)"
       "OnTimeoutPrecommit(p2)"
-      // The value is proposed as a new one. The locked process accepts that, since it is the value of its lock.
+      // The value is proposed as if it were new. The locked process accepts it, because it matches the locked value.
       "Propose(p2, v0)"
       "Prevote(p0, v0*)"
       Check("it prevotes without a proof") { s in s.proposals[0] == -1 && s.prevotes[0].contains(0) }

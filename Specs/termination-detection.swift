@@ -1,11 +1,11 @@
 import DistCheck
 
-/// The termination detection problem, independent of any algorithm. Nodes work, send each other messages, and are
-/// activated by the messages that they receive. Once all activity has ended, this is eventually detected.
+/// The termination detection problem, independent of any algorithm. Active nodes send each other messages, and
+/// receiving a message activates a node. Once all activity has ceased, termination must eventually be detected.
 ///
-/// This follows the module `AsyncTerminationDetection` by Kuppe and Merz, 2021, which goes with their specification of
-/// Safra's algorithm (EWD 998). We use the same actions and names. ``RingTermination`` solves the problem for messages
-/// that arrive at once.
+/// This follows the module `AsyncTerminationDetection` by Kuppe and Merz, 2021, which accompanies their specification
+/// of Safra's algorithm (EWD 998). We use the same actions and names. ``RingTermination`` solves the problem for the
+/// case of instantaneous message delivery.
 ///
 /// Assumptions: messages are not lost. A state constraint bounds the number of messages in flight to each node.
 ///

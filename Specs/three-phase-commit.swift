@@ -1,31 +1,31 @@
 import DistCheck
 
-/// Three-phase commit: sites that are up can decide without those that have crashed.
+/// Three-phase commit: the surviving sites can reach a decision without waiting for sites that have crashed.
 ///
 /// Skeen's protocol (1981), as described in Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in
-/// Database Systems", 1987, section 7.5. There a backup first collects the states of all sites. Here it decides from
-/// its own state alone.
+/// Database Systems", 1987, section 7.5. In the book, a backup coordinator first collects the states of all sites.
+/// Here, it bases its decision on its own state alone.
 ///
-/// In two-phase commit a site that has voted yes must wait. The coordinator may have committed or aborted, and if it
-/// crashes, nobody else may know which. Three-phase commit has a phase in between. Nobody commits before all sites are
-/// prepared, and they are prepared only if all have voted yes. So a site that is still waiting knows that nobody has
-/// committed.
+/// In two-phase commit, a site that has voted yes must wait, because the coordinator may have committed or aborted and
+/// then crashed before telling anyone. Three-phase commit adds an intermediate phase. No site commits until all sites
+/// are prepared, and no site is prepared until all have voted yes. A site that is still waiting therefore knows that no
+/// site has committed.
 ///
-/// When the coordinator crashes, a backup takes over. Its own state tells it what to do:
-/// 1. It brings all others into its own state.
+/// When the coordinator crashes, a backup takes over and proceeds in two steps:
+/// 1. It moves every other site to the same state as itself.
 /// 2. If it is prepared, it commits. Otherwise it aborts.
 ///
-/// Assumptions: sites fail only by crashing, and stay down. Messages between sites that are up arrive in time, so a
-/// timeout is always right. A message and its answer are therefore one step. A partition breaks that assumption, and so
-/// does a single late message: then there are two coordinators, and one commits what the other aborts. ``PaxosCommit``
-/// needs no such assumption. No bounds are needed.
+/// Assumptions: sites fail only by crashing, and never recover. Messages between live sites arrive on time, so a
+/// timeout always indicates a crash, and a message and its reply can be modelled as one step. A partition, or even a
+/// single late message, violates this assumption. There can then be two coordinators, one of which commits while the
+/// other aborts. ``PaxosCommit`` needs no such assumption. The state space is finite without any extra bounds.
 struct ThreePhaseCommit<let sites: Int>: Specification {
   /// Whether sites are prepared before anybody commits. Otherwise this is two-phase commit.
   var hasThirdPhase = true
   var hasBackups = true
   var backupAligns = true
 
-  /// Site 0 is the coordinator. Its backup is the lowest site that is up.
+  /// Site 0 is the coordinator. The backup is the lowest-numbered live site.
   typealias Site = ID<Servers, sites>
   enum Phase: Enumeration { case initial, waiting, prepared, committed, aborted }
 
@@ -58,13 +58,13 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
     } then: { s, i, yes in
       s.phase[i] = yes ? .waiting : .aborted
     }
-    // The coordinator has a yes from everybody.
+    // The coordinator has received a yes vote from every site.
     Action("Prepare", fairness: .weak) { s in
       s.up.contains(0) && s.phase.allSatisfy { $0 == .waiting }
     } then: { s in
       s.phase[0] = hasThirdPhase ? .prepared : .committed
     }
-    // The coordinator prepares the others. A backup that is waiting takes them back to waiting.
+    // The coordinator moves the other sites to the prepared state. A waiting backup moves them back to waiting.
     Action("Align", for: Site.self, Site.self, fairness: .weak) { s, i, j in
       leads(s, i) && s.reached(by: i).contains(j) && s.isOpen(i) && s.isOpen(j) && s.phase[i] != s.phase[j]
     } then: { s, i, j in
@@ -110,7 +110,7 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
     Always("nobody commits before all have voted") { s in !(s.phase.contains(.committed) && s.phase.contains(.initial))
     }
     if hasThirdPhase && backupAligns {
-      // The rule that lets a backup decide. It holds as long as every timeout is right.
+      // The invariant that lets a backup decide. It holds as long as no live site is mistaken for a crashed one.
       Always("nobody commits while a site that is up waits") { s in
         !(s.phase.contains(.committed) && s.up.contains { i in s.phase[i] == .waiting })
           || Site.all.contains { i in Site.all.contains { j in !s.links.connects(i, j) } }
@@ -139,7 +139,7 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
     // A site that has voted yes cannot know the decision.
     Model("two phases", ThreePhaseCommit<3>(hasThirdPhase: false, hasBackups: false))
       .faults([.crash: 1]).expects(.violates("whoever is up decides"))
-    // The backup aborts what the dead coordinator has committed.
+    // The backup aborts a transaction that the crashed coordinator had committed.
     Model("two phases, and a backup that decides", ThreePhaseCommit<3>(hasThirdPhase: false)).faults([.crash: 1])
       .expects(.violates("nobody aborts what another commits"))
     // The backup dies before the others are in its state, and the next backup decides otherwise.

@@ -1,9 +1,9 @@
 import DistCheck
 
-/// A self-stabilising token ring: from any initial state, it eventually has exactly one token, and stays that way.
+/// A self-stabilising token ring: from any initial state, the ring converges to exactly one token and stays that way.
 ///
-/// Dijkstra, "Self-stabilizing Systems in Spite of Distributed Control", 1974 (EWD 426); actions and names as in the module
-/// `TokenRing` by Kuppe and Demirbas.
+/// Dijkstra, "Self-stabilizing Systems in Spite of Distributed Control", 1974 (EWD 426). The actions and names follow
+/// the module `TokenRing` by Kuppe and Demirbas.
 ///
 /// Assumptions: a node reads its predecessor's counter atomically. The counters are bounded because the algorithm uses
 /// modular arithmetic. For n nodes, n - 1 values are enough.

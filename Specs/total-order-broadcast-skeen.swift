@@ -1,20 +1,20 @@
 import DistCheck
 
-/// Total order broadcast without a sequencer: all processes negotiate a place for each message.
+/// Total order broadcast without a sequencer: the processes jointly agree on each message's position in the order.
 ///
-/// Skeen's algorithm, as specified in the TLA+ module `skeen` of Tran, Konnov and Widder, 2021. As there, proposals go
-/// to all processes, not only to the sender.
+/// Skeen's algorithm, as specified in the TLA+ module `skeen` by Tran, Konnov and Widder, 2021. As in that module,
+/// proposals are sent to all processes rather than just to the sender.
 ///
-/// 1. A process sends a message to everybody.
-/// 2. Whoever receives it puts it into a queue, and proposes a timestamp later than all that it knows.
-/// 3. The latest proposal is the final timestamp. So a message can only move back in a queue.
-/// 4. A process delivers the front of its queue as soon as the timestamp there is final.
+/// 1. A process broadcasts a message.
+/// 2. Each recipient queues the message, and proposes a timestamp higher than any it has seen.
+/// 3. The highest proposal becomes the final timestamp, so a message can only move towards the back of a queue.
+/// 4. A process delivers the message at the head of its queue as soon as that message's timestamp is final.
 ///
-/// No other message can overtake the delivered one. Those in the queue only move back. Those that are still to come get
-/// a later timestamp, because the process sets its clock forward to every final one.
+/// No message can later be ordered ahead of a delivered one. Queued messages only move backwards, and future messages
+/// get higher timestamps because the process advances its clock to every final timestamp.
 ///
-/// Assumptions: messages are slow, but not lost, and processes do not fail. Each process sends at most one message. So
-/// nothing has to be bounded.
+/// Assumptions: messages may be delayed but are never lost, and processes do not fail. Each process sends at most one
+/// message, so no other bounds are needed.
 struct SkeenBroadcast<let processes: Int>: Specification {
   /// The number of processes that send a message. They are the lowest-numbered ones.
   var senders = 2
@@ -47,7 +47,7 @@ struct SkeenBroadcast<let processes: Int>: Specification {
   struct State: BitwiseCopyable {
     var multicasted = Message.Set()
     var clock = Process.Map<Time>(0)
-    /// What each process has proposed for each message; 0 before that.
+    /// The timestamp that each process has proposed for each message, or 0 if it has not proposed one yet.
     var localTime = Process.Map(Message.Map<Time>(0))
     /// The proposals that have reached each process, by message and then by proposer.
     var proposals = Process.Map(Message.Map(Process.Map<Time>(0)))
@@ -56,13 +56,13 @@ struct SkeenBroadcast<let processes: Int>: Specification {
 
     func isFinal(_ p: Process, _ m: Message) -> Bool { !proposals[p][m].contains(0) }
 
-    /// The final timestamp of a message, or else what the process has proposed.
+    /// A message's final timestamp if it is known, and otherwise the process's own proposal.
     func timestamp(_ p: Process, _ m: Message) -> Timestamp {
       if !isFinal(p, m) { return Timestamp(time: localTime[p][m], process: p) }
       return Process.Map { q in Timestamp(time: proposals[p][m][q], process: q) }.max
     }
 
-    /// What a process has received and not delivered.
+    /// The messages that a process has received but not yet delivered.
     func queue(_ p: Process) -> Message.Set {
       Message.Set { m in localTime[p][m] > 0 && !delivered[p].contains(m) }
     }
@@ -70,7 +70,7 @@ struct SkeenBroadcast<let processes: Int>: Specification {
 
   var initial: Initial<State> { State(network: Network(transport)) }
 
-  /// Delivers from the front of the queue, as long as the timestamp there is final.
+  /// Delivers messages from the head of the queue until it reaches one whose timestamp is not final.
   func deliver(_ p: Process, _ s: inout State) {
     for _ in Message.all {
       let queue = Message.Set { m in s.queue(p).contains(m) && (waitsForFront || s.isFinal(p, m)) }

@@ -1,23 +1,23 @@
 import DistCheck
 
-/// Total order broadcast: all processes deliver the same messages in the same order. So copies of a state machine that
-/// apply them stay the same.
+/// Total order broadcast: all processes deliver the same messages in the same order, so state machine replicas that
+/// apply those messages stay consistent.
 ///
-/// This is the single-leader approach in Kleppmann's lecture notes "Distributed Systems", section 4.2. There senders
-/// send to the leader; here they send to everybody, and the leader announces only the order. ``SkeenBroadcast`` has no
-/// sequencer.
+/// This is the single-leader approach from Kleppmann's lecture notes "Distributed Systems", section 4.2. In the notes,
+/// messages are sent through the leader. Here, they are broadcast directly, and the leader announces only their order.
+/// ``SkeenBroadcast`` works without a sequencer.
 ///
-/// Causal order says nothing of two messages that were sent independently of each other. One process can deliver them
-/// in one order, and another process in the other. So one process is the sequencer. It delivers messages in causal
-/// order, as they come, and tells the others in which order that was.
+/// Causal order does not constrain concurrent messages, so different processes may deliver them in different orders. To
+/// prevent this, one process acts as the sequencer. It delivers messages in causal order as they arrive, and announces
+/// the resulting sequence to the others.
 ///
-/// The price is that all others wait for the sequencer. When it crashes, they have to agree on a new one, and that
-/// takes consensus. Total order broadcast and consensus are equally hard. (Chandra and Toueg, "Unreliable Failure
-/// Detectors for Reliable Distributed Systems", 1996.)
+/// The drawback is that every other process must wait for the sequencer. If it crashes, they have to agree on a
+/// replacement, which requires consensus. In fact, total order broadcast and consensus are equivalent problems (Chandra
+/// and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996).
 ///
-/// Assumptions: messages are slow and reordered, and not lost, not even when their sender crashes. A message is in
-/// flight to everybody who has not delivered it. How a process knows what comes before a message is shown in
-/// ``CausalBroadcast``. Only the number of messages is bounded.
+/// Assumptions: messages may be delayed and reordered, but are never lost, even if the sender crashes. A message
+/// remains in flight to every process that has not yet delivered it. ``CausalBroadcast`` shows how processes track
+/// causal dependencies. Only the number of messages is bounded.
 struct SequencerBroadcast<let processes: Int, let messages: Int>: Specification {
   /// Whether the others follow the sequencer, which is process 0. Otherwise the order is only causal.
   var followsSequencer = true
@@ -30,7 +30,7 @@ struct SequencerBroadcast<let processes: Int, let messages: Int>: Specification 
 
   struct State: Variables {
     var sent = Process.Map<Message.Set>([])
-    /// What the sender of a message had sent or delivered before.
+    /// Each message's causal dependencies: the messages that its sender had already sent or delivered.
     var past = Message.Map<Message.Set>([])
     var delivered = Process.Map<Log<messages, Message>>(Log())
     var crashed = Process.Set()
@@ -38,7 +38,7 @@ struct SequencerBroadcast<let processes: Int, let messages: Int>: Specification 
     var allSent: Message.Set { Message.Set { m in sent.contains { $0.contains(m) } } }
     func hasDelivered(_ p: Process, _ m: Message) -> Bool { delivered[p].contains(m) }
 
-    /// Whether the sequencer has delivered m as the message that p needs next.
+    /// Whether m is the next message for p to deliver, according to the sequencer's order.
     func isNext(_ m: Message, for p: Process) -> Bool {
       let next = delivered[p].count + 1
       return delivered[0].contains(index: next) && delivered[0][next] == m

@@ -1,28 +1,28 @@
 import DistCheck
 
-/// The transactional outbox: a service changes its database and tells others of it, without a transaction that spans
-/// the database and the message broker.
+/// The transactional outbox: a service updates its database and notifies other services, without a transaction that
+/// spans the database and the message broker.
 ///
-/// The pattern as described, under another name, in Leach, "Transactionally Staged Job Drains in Postgres", 2017.
+/// Leach describes the pattern, under a different name, in "Transactionally Staged Job Drains in Postgres", 2017.
 ///
-/// A shop writes an order to its database, and sends a message to the warehouse, which ships the order. If these are
-/// two writes, the shop can crash between them. Then an order is never shipped, or something is shipped that is not
-/// ordered.
+/// A shop saves an order in its database and sends a message to the warehouse, which ships the order. If these are two
+/// separate writes, the shop can crash between them. Either a saved order is never shipped, or the warehouse ships an
+/// order that was never saved.
 ///
-/// With an outbox there is one write: the message is a row in the same database, and commits with the order. A relay
-/// sends the rows later. If it crashes before it has deleted a row, it sends that row again. So the warehouse has to
-/// remember what it has shipped.
+/// An outbox reduces this to a single write: the message is stored as a row in the same database, and is committed
+/// together with the order. A relay publishes the rows later. If the relay crashes before deleting a row, it sends that
+/// row again, so the warehouse must remember which orders it has already shipped.
 ///
-/// Assumptions: database and broker do not lose what they have accepted. The shop does not repeat an order after a
-/// crash. Bounds: the number of crashes.
+/// Assumptions: the database and the broker never lose data that they have accepted. The shop does not retry an order
+/// after a crash. Bounds: the number of crashes.
 struct TransactionalOutbox<let orders: Int>: Specification {
   enum Method: Enumeration { case outbox, databaseFirst, brokerFirst }
 
   var method = Method.outbox
   /// Whether the warehouse remembers what it has shipped.
   var isIdempotent = true
-  /// Whether the relay deletes the rows that it has sent. Otherwise it remembers the number of the last one, and goes
-  /// on from there.
+  /// Whether the relay deletes rows after sending them. Otherwise it remembers the last row number and resumes
+  /// from there.
   var deletesRows = true
 
   enum Orders {}
@@ -104,7 +104,7 @@ struct TransactionalOutbox<let orders: Int>: Specification {
       .expects(.violates("only what is ordered is shipped"))
     Model("a warehouse that ships what it reads", TransactionalOutbox<2>(isIdempotent: false)).faults([.crash: 1])
       .expects(.violates("nothing is shipped twice"))
-    // A row that appears late has a number that the relay has passed.
+    // A row commits late, after the relay has already moved past its number.
     Model("a relay that remembers a number", TransactionalOutbox<2>(deletesRows: false)).faults(.none)
       .expects(.violates("what is ordered can still be shipped"))
 

@@ -1,23 +1,23 @@
 import DistCheck
 
-/// Spanner's commit wait: a database on many machines gives transactions timestamps in the order in which the world
-/// sees them.
+/// Spanner's commit wait: a distributed database assigns transaction timestamps that agree with the real-time order
+/// seen by outside observers.
 ///
 /// Corbett et al., "Spanner: Google's Globally-Distributed Database", 2012.
 ///
-/// No clock is exact, and TrueTime admits it: `TT.now()` is an interval in which the true time lies. A transaction
-/// takes the end of that interval as its timestamp. Its leader then waits until that time has passed for certain. Only
-/// then can anybody see the result. So if one transaction is over before another starts, it has the smaller timestamp.
-/// This is external consistency. A client that reads the data as of some timestamp never sees an effect without its
-/// cause.
+/// TrueTime makes clock uncertainty explicit: `TT.now()` returns an interval that contains the true time. A transaction
+/// takes the upper end of this interval as its timestamp. Its leader then waits until that time has definitely passed
+/// before making the result visible. If one transaction finishes before another starts, the first therefore has the
+/// smaller timestamp. This property is called external consistency. It ensures that a client reading at a given
+/// timestamp never sees an effect without its cause.
 ///
-/// Assumptions: each clock is within ε of the true time, so no two are further apart than 2ε. Each leader has one
-/// transaction. Locks and replication are left out. Time is bounded.
+/// Assumptions: every clock is within ε of the true time, so any two clocks differ by at most 2ε. Each leader runs one
+/// transaction. Locking and replication are not modelled. Time is bounded.
 struct TrueTime<let leaders: Int>: Specification {
   /// ε: how far a clock can be from the true time.
   var epsilon = 1
   var waits = true
-  /// Whether the timestamp is `TT.now().latest`. Otherwise it is what the clock shows.
+  /// Whether the timestamp is `TT.now().latest`, rather than the local clock reading.
   var takesLatest = true
 
   typealias Leader = ID<Leaders, leaders>
@@ -32,7 +32,7 @@ struct TrueTime<let leaders: Int>: Specification {
     @Ghost var earlier = Leader.Map(Leader.Set())
   }
 
-  /// `TT.after(time)`: whether a time has passed for certain, by the clock of leader i.
+  /// `TT.after(time)`: whether the given time has definitely passed, according to leader i's clock.
   func isAfter(_ time: Time, _ s: State, _ i: Leader) -> Bool { s.clocks[i] - epsilon > time }
 
   var actions: Actions<State> {

@@ -1,19 +1,22 @@
 import DistCheck
 
-/// Two administrators change one configuration. Each change is correct by itself, but together they can cause an
-/// outage.
+/// Two administrators edit the same configuration. Each change is safe on its own, but together they can cause
+/// an outage.
 ///
 /// The configuration is kept in a store such as etcd, and lists the sites to which a load balancer sends traffic. Each
-/// administrator takes one site off the list, repairs it, and puts it back. The rule is that another site stays listed.
+/// administrator removes one site from the list, repairs it, and adds it back. A site may be removed only if another
+/// site remains on the list.
 ///
-/// An administrator who writes back an edited copy can undo the other's change: a lost update. Compare-and-set finds
-/// the conflict. But repeating the edit on the newer list is not enough, since the rule was checked on the older one: a
-/// write skew. These are the anomalies of transactions in `isolation.swift`; the model follows no particular system.
+/// An administrator who writes back an edited copy can overwrite the other's change, which is a lost update.
+/// Compare-and-set detects the conflict. However, simply reapplying the edit to the new list causes write skew, because
+/// the precondition was checked against the old list. These are the same transaction anomalies as in `isolation.swift`.
+/// The model is not based on any particular system.
 ///
-/// None of this stops somebody who edits the balancer by hand. A balancer that keeps comparing its routes with the
-/// store undoes such an edit. One that only listens for changes of the store can keep it forever.
+/// None of this prevents someone from editing the load balancer by hand. A balancer that continually reconciles
+/// its routes with the store will revert such an edit, whereas one that only watches the store for changes may
+/// keep it forever.
 ///
-/// Assumptions: the store is linearizable, no call is lost, and nobody crashes. Bounds: one repair of each site.
+/// Assumptions: the store is linearizable, calls are never lost, and nothing crashes. Bounds: one repair per site.
 ///
 ///     distcheck fallacies Specs/two-administrators.swift
 struct TwoAdministrators<let sites: Int>: Specification {
@@ -55,7 +58,7 @@ struct TwoAdministrators<let sites: Int>: Specification {
       Call("take off", to: \.store.api, into: \.copy) { s, me in
         .put(0, me.copy.value!.subtracting([me.id]), if: comparesVersions ? .version(me.copy.version) : .always)
       }
-      // A refusal comes with the current list and its version.
+      // A rejected write returns the current list and its version.
       If({ me in !me.copy.succeeded }) { Goto(checksAgain ? "read" : "take off") }
 
       Await("shut down") { s, me in !s.routes.contains(me.id) }

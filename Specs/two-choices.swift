@@ -1,10 +1,11 @@
 import DistCheck
 
-/// The power of two choices: balls go into bins, one after the other, each into the emptier of two random bins. The
-/// fullest bin then holds far fewer balls than with one random bin.
+/// The power of two choices: balls are placed one at a time, each in the emptier of two randomly chosen bins. The
+/// fullest bin ends up with far fewer balls than if each ball went into a single random bin.
 ///
-/// The result is due to Azar, Broder, Karlin and Upfal. This file follows the rule as Mitzenmacher states it for queues
-/// (see ``Supermarket``): the choices are independent, so both can be the same bin. There are as many balls as bins.
+/// The result is due to Azar, Broder, Karlin and Upfal. This file follows Mitzenmacher's formulation for queues
+/// (see ``Supermarket``), in which the two choices are independent and may pick the same bin. There are as many
+/// balls as bins.
 struct TwoChoices<let bins: Int>: Specification {
   var choices = 2
 
@@ -51,10 +52,11 @@ struct TwoChoices<let bins: Int>: Specification {
   }
 }
 
-/// The same rule in a load balancer: a job joins the shortest of some random queues, and is lost if that one is full.
+/// The power of two choices in a load balancer: each job joins the shortest of several randomly chosen queues, and is
+/// dropped if that queue is full.
 ///
-/// The supermarket model, as in the abstract of Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing", 2001.
-/// Here there are only a few servers, and each has room for three jobs.
+/// This is the supermarket model from the abstract of Mitzenmacher, "The Power of Two Choices in Randomized Load
+/// Balancing", 2001. Our version has only a few servers, each with room for three jobs.
 struct Supermarket<let servers: Int>: Specification {
   var choices = 2
   /// The arrival rate per server. It equals the offered load, because each server finishes one job per unit of time.

@@ -1,14 +1,14 @@
 import DistCheck
 
-/// Two-phase commit: resource managers (RMs) commit a transaction together, or abort it together; a transaction manager
-/// (TM) decides once every RM has prepared.
+/// Two-phase commit: the resource managers (RMs) either all commit a transaction or all abort it. A transaction manager
+/// (TM) makes the decision, and commits only after every RM has prepared.
 ///
 /// Gray's protocol (1978), as specified in Lamport's module `TwoPhase`, from Gray and Lamport, "Consensus on
 /// Transaction Commit", 2006. We use the same actions and names.
 ///
 /// Assumptions: messages can be lost, delayed, reordered and duplicated, but never forged. They are modelled as a set
-/// that only grows. RM failures are not modelled, because a failed RM looks the same as a slow one. No bounds are
-/// needed.
+/// that only grows. RM failures are not modelled, because a failed RM looks the same as a slow one. The state space is
+/// finite without any extra bounds.
 ///
 /// Safety needs no other assumptions. For liveness, the TM and the RMs must keep working: every message is eventually
 /// received, the TM eventually decides, and a working RM eventually prepares or aborts. Then every RM decides. If the

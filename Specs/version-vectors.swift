@@ -5,28 +5,28 @@ import DistCheck
 /// Version vectors are due to Parker et al. (1983), and dots to Preguiça, Baquero, Almeida, Fonte and Gonçalves (2010).
 /// This file follows the comparison of the variants in https://github.com/ricardobcl/Dotted-Version-Vectors.
 ///
-/// A client reads a value, thinks, and writes a new one. Meanwhile another client may have written. Then the server
-/// keeps both values, as siblings, until somebody reads them and replaces them by one. So a server has to know what the
-/// client of each value had read. The value carries that as a vector, which counts the writes that came before.
+/// A client reads a value and later writes a new one. If another client has written in the meantime, the server keeps
+/// both values as siblings until a client reads them and writes back a single value. The server therefore needs to know
+/// what each writer had read. Every value carries this information as a vector that counts the preceding writes.
 ///
 /// There are three ways to count writes:
-/// - **Per server.** Two clients can write through one server without having read each other's value. These are its
-///   writes 1 and 2, and "2" in a vector means "1 and 2". So the second value seems to replace the first, which is
-///   lost. That cannot happen where every write replaces what its server has.
-/// - **Per client.** Nothing is lost, but a store has many more clients than servers.
-/// - **Per server, with a dot beside the vector.** The dot is the number of the write itself, and the vector has only
-///   what its client had read. So a value can say "2, but not 1".
+/// - **Per server.** Two clients can write through the same server without seeing each other's values. The server
+///   numbers these writes 1 and 2, but "2" in a vector means "1 and 2". The second value thus appears to supersede the
+///   first, which is lost. This cannot happen if every write really does supersede everything on its server.
+/// - **Per client.** No writes are lost, but a store has far more clients than servers.
+/// - **Per server, with a separate dot.** The dot identifies the write itself, while the vector covers only what the
+///   client had read. A version can then express "2, but not 1".
 ///
-/// Assumptions: clients remember what they have read, and servers forget nothing. A request and its answer are one
-/// step. Only the number of writes is bounded.
+/// Assumptions: clients remember what they have read, and servers never lose data. A request and its reply form one
+/// atomic step. Only the number of writes is bounded.
 struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Specification {
   enum Entries: Enumeration { case servers, clients }
 
   /// Whether a vector has one entry per server, or one per client.
   var entries = Entries.servers
-  /// Whether the write itself is a dot beside the vector. Otherwise the vector counts it.
+  /// Whether the write itself is recorded as a separate dot, rather than counted in the vector.
   var dots = true
-  /// Whether clients write only where they have read all that the server has.
+  /// Whether a client writes to a server only after reading every value that the server holds.
   var replacesAll = false
 
   typealias Server = ID<Servers, servers>
@@ -85,7 +85,7 @@ struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Spec
     dots ? old.number <= new.past[old.entry] : old.vector < new.vector
   }
 
-  /// A server hears of a version. It keeps those that no other replaces.
+  /// A server receives a version, and keeps only the versions that have not been superseded.
   func update(_ r: Server, _ new: Version, _ s: inout State) {
     if s.versions[r].contains(where: { isReplaced(new, by: $0) }) { return }
     for old in s.versions[r] where isReplaced(old, by: new) { s.versions[r].remove(old) }
@@ -141,7 +141,7 @@ struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Spec
   func mayStop(_ s: State) -> Bool { s.written == .max }
 
   static var models: Models {
-    // version-vectors.py, an independent search that has no vectors, has found the same counts.
+    // The counts match those from version-vectors.py, an independent search that does not use vectors.
     Model("dotted version vectors", VersionVectors<2, 3, 3>())
       .expects(.holds, distinctStates: 13_023, generatedStates: 58_887, depth: 9)
     Model("an entry for each client", VersionVectors<2, 3, 3>(entries: .clients, dots: false))

@@ -7,7 +7,7 @@ import DistCheck
 /// This follows the TLA+ module of the same name from Lamport's lectures "The Paxos Algorithm, or How to Win a Turing
 /// Award", 2019. We use the same actions and names.
 ///
-/// Assumptions: an acceptor sees the votes and promises of all others. Only the ballots are bounded.
+/// Assumptions: each acceptor can see the votes and promises of every other acceptor. Only ballots are bounded.
 struct Voting<let acceptors: Int, let values: Int, let maxBallot: Int>: Specification {
   /// The number of acceptors in a quorum.
   var quorumSize = acceptors / 2 + 1
@@ -114,7 +114,7 @@ struct Voting<let acceptors: Int, let values: Int, let maxBallot: Int>: Specific
     AlwaysPossible("the last ballot chooses") { s in chooses(s, .max) }
   }
 
-  /// Nothing but the bound on ballots stops an acceptor.
+  /// An acceptor stops only when it reaches the bound on ballots.
   func mayStop(_ s: State) -> Bool { s.maxBal.allSatisfy { $0 == .max } }
 
   static var models: Models {

@@ -1,6 +1,6 @@
 import DistCheck
 
-// The models of the learner in `paxos.swift`, and the leaders and acceptors that it listens to.
+// Models for the learner in `paxos.swift`, together with the leaders and acceptors that drive it.
 extension PaxosLearner {
   @ModelsBuilder static var models: Models {
     Model("a learner", PaxosLearner<3, 2, 1>())
@@ -17,7 +17,7 @@ extension PaxosLearner {
   func mayStop(_ s: State) -> Bool { s.learned != nil }
   @InterchangeableBuilder var interchangeable: Interchangeable { Value.self }
 
-  /// The actions of ``Paxos``, on a part of the state. The property "Paxos" checks each step against the original.
+  /// The ``Paxos`` actions, applied to part of the state. The "Paxos" property checks each step against the original.
   @ActionsBuilder<State> var leadersAndAcceptors: Actions<State> {
     Action("Phase1a", for: Ballot.self, fairness: .weak) { _, b in
       b >= 0

@@ -1,6 +1,6 @@
 import DistCheck
 
-// The models of `paxos.swift`, and the definitions that only its checks need.
+// Models for `paxos.swift`, and definitions that are needed only to check it.
 extension Paxos {
   @ModelsBuilder static var models: Models {
     Model("two ballots", Paxos<3, 2, 1>()).expects(.holds, distinctStates: 3_921, generatedStates: 23_563, depth: 17)

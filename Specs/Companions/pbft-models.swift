@@ -1,6 +1,6 @@
 import DistCheck
 
-// How pbft.swift is checked: its initial states, the actions that its rules stand for, and its models.
+// The initial states and models for pbft.swift, and the code that turns its rules into actions.
 extension PBFT {
   @InitialBuilder<State>
   var initial: Initial<State> {
@@ -40,7 +40,7 @@ extension PBFT {
     }
   }
 
-  /// There is no view after the last, so its primary can stall the replicas if it is faulty.
+  /// The last view has no successor, so a faulty primary in that view can stall the replicas.
   func mayStop(_ s: State) -> Bool { s.faulty.contains(s.primary[.max]) || s.executed.count { $0 != nil } > f }
 
   var assumptions: Assumptions {
@@ -71,7 +71,7 @@ extension PBFT {
     Request.all.allSatisfy { d in View.allValues.allSatisfy { v in claim(v, d) } }
   }
 
-  /// Situations that the models have to reach, or else they would be too small.
+  /// Situations that must be reachable, to show that the models are large enough.
   @PropertiesBuilder<State>
   var coverage: Properties<State> {
     if views > 1 {

@@ -193,7 +193,7 @@ extension RaftProtocol.State {
 
   // MARK: Entries, each given by its term t and its index n
 
-  /// Whether term t had a leader, which has the entry for as long as it leads.
+  /// Whether term t had a leader, and that leader holds the entry for as long as it remains leader.
   func comesFromLeader(_ t: Term, at n: Int) -> Bool {
     !elected[t].isEmpty && all(.leader) { i in currentTerm[i] != t || log[i].has(t, at: n) }
   }

@@ -1,10 +1,10 @@
 import DistCheck
 
-// The invariants that the guarantees of figure 3 depend on. A mistake breaks one of them long before it loses an entry,
-// so small models show it. See Ongaro, "Consensus: Bridging Theory and Practice", 2014, appendix B. These lemmas are
-// for searches; those of the proof for all sizes are in raft-induction.swift.
+// The invariants behind the guarantees of figure 3. A bug violates one of them long before it causes an entry to be
+// lost, so even small models expose it. See Ongaro, "Consensus: Bridging Theory and Practice", 2014, appendix B. These
+// lemmas are used in model checking. The lemmas for the proof for all sizes are in raft-induction.swift.
 extension RaftProtocol {
-  /// A model that leaves out a rule exists to show which guarantee of figure 3 breaks, so it checks no lemma.
+  /// Models that disable a rule skip the lemmas, since their purpose is to show which guarantee of figure 3 fails.
   var keepsAllRules: Bool { persistsVote && checksLogOnVote && checksPreviousEntry && commitsOnlyOwnTerm }
 
   var isUnbounded: Bool { maxMessages == nil }
@@ -33,7 +33,7 @@ extension RaftProtocol {
             || after.restarts > before.restarts
         }
       }
-      // A message that a server discards looks like one that is lost, so this needs a transport that loses none.
+      // A discarded message is indistinguishable from a lost one, so this check needs a lossless transport.
       if !transport.loses {
         Step("no server ignores a newer term") { before, after in
           before.network.allSatisfy { m in m.body.term <= after.currentTerm[m.to] || after.network.contains(m) }
@@ -65,7 +65,7 @@ extension RaftProtocol {
       Always("only a leader counts replicas") { s in
         Server.all.allSatisfy { i in s.role[i] == .leader || s.matchIndex[i].max == 0 }
       }
-      /// This checks leader completeness before the next election, so the bug of figure 8 shows with only three terms.
+      /// Checking leader completeness before the next election exposes the figure 8 bug with only three terms.
       Always("only a complete log could be elected") { s in
         s.committed.isEmpty
           || s.log.allSatisfy { log in

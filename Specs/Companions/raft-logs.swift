@@ -4,15 +4,14 @@ import DistCheck
 extension RaftCluster {
   @PropertiesBuilder<State> var logMatching: Properties<State> {
     if maxEntries > 1 && maxTerm > 1 {
-      /// A log is a prefix of the log of the leader that wrote its last entry. So two logs that have an entry of the
-      /// same term at the same index are the same up to there, even if they exist at different times.
+      /// Every log is a prefix of the log of the leader that wrote its last entry. It follows that two logs with the
+      /// same term at the same index are identical up to that index, even if they exist at different times.
       Always("log matching") { s in s.wholeLogs.allSatisfy { log in log.isPrefix(of: s.written[log.last ?? 0]) } }
     }
   }
 
   @PropertiesBuilder<State> var lemmas: Properties<State> {
-    /// Commitment depends on this lemma. With three servers, a wrong count often does no harm that the other properties
-    /// see.
+    /// Commitment depends on this lemma. With three servers, the other properties often miss an incorrect count.
     Always("acknowledged entries are there") { s in
       let log = s.wholeLogs
       return Server.all.allSatisfy { i in
@@ -32,8 +31,8 @@ extension RaftCluster {
     }
   }
 
-  /// The survivors get as far as the bounds allow. The bounds allow no successor to the leader of the last term, even if
-  /// it restarts. Nor can it commit a log that earlier terms have filled.
+  /// The survivors make as much progress as the bounds allow. The leader of the last term cannot be replaced, even if
+  /// it restarts, and it cannot commit anything if its log is already full of entries from earlier terms.
   @PropertiesBuilder<State> func progress(restarts: Bool) -> Properties<State> {
     if !failing.isEmpty {
       EventuallyAlways("the survivors commit the log of the last leader") { s in
@@ -57,7 +56,7 @@ extension RaftCluster.State {
     leaders.allSatisfy { i in currentTerm[i] < currentTerm.max || committed.isPrefix(of: log[i].whole) }
   }
 
-  /// This checks leader completeness before the next election, so the bug of figure 8 shows with only three terms.
+  /// Checking leader completeness before the next election exposes the figure 8 bug with only three terms.
   var onlyCompleteLogsCanWin: Bool {
     let logs = wholeLogs
     return logs.allSatisfy { own in

@@ -2,11 +2,11 @@ import DistCheck
 
 // The models of raft.swift: their bounds, their initial states, and what each is expected to show.
 //
-// The actions are unbounded. The state constraint limits terms, logs, restarts, and messages in flight. Log matching
-// says nothing about logs of one entry, so the later models combine two entries with each of the other bounds.
+// The actions themselves are unbounded; a state constraint limits terms, logs, restarts and messages in flight. Log
+// matching is trivial for single-entry logs, so the later models combine two entries with each of the other bounds.
 //
 // Differences from raft.tla, which reduce the number of states:
-// - A candidate votes for itself at once, instead of by a message to itself.
+// - A candidate votes for itself immediately, rather than sending itself a message.
 // - A request is not sent again while a copy of it is in flight: only the network duplicates it.
 // - A follower removes conflicting entries, appends the new entry, and replies in a single step.
 // - The variables of candidates and leaders are reset when they become followers. `matchIndex` never decreases.
@@ -31,7 +31,7 @@ extension RaftProtocol {
     }
   }
 
-  /// s0 leads term 1 and has two entries, of which it has copied some to s1. It has not heard that s1 leads term 2.
+  /// s0 leads term 1 and has two entries, some of which it has copied to s1. It does not know that s1 leads term 2.
   func twoLeaders(copied: Index) -> State {
     var s = State(network: Network(transport))
     s.currentTerm = Server.Map { $0 == 0 ? 1 : 2 }
@@ -111,8 +111,9 @@ extension RaftProtocol {
     // This model raises all bounds at once, which makes it large enough to expose each of the known bugs.
     Model("all at once", Raft<3>(maxTerm: 3, maxEntries: 2, maxRestarts: 1, maxMessages: 2)).symmetric().nightly()
 
-    // These leave out the first two elections, and begin where logs are about to conflict. They cover only what can
-    // follow the two scenarios below. In the first, a leader still sends a request again, but the network copies none.
+    // These models skip the first two elections and start just before the logs conflict, so they cover only the states
+    // reachable from the two scenarios below. In the first model, a leader can still resend a request, but the network
+    // never duplicates one.
     Model(
       "two leaders, reordered",
       Raft<3>(maxEntries: 2, maxMessages: 2, transport: .unordered.losing, beginsWithTwoLeaders: true))
@@ -134,7 +135,7 @@ extension RaftProtocol {
 
     for copied in 0...1 {
       let raft = Raft<3>(transport: .unordered)
-      // One message is in flight at a time, so the name of an action says which one is handled.
+      // Only one message is in flight at a time, so the action name is enough to identify the message.
       let vote = ["UpdateTerm", "HandleRequestVoteRequest", "HandleRequestVoteResponse", "BecomeLeader"]
       Scenario("two leaders, \(copied) of 2 entries copied", raft) {
         for step in ["Timeout(s0)", "RequestVote(s0, s1)"] + vote { step }
@@ -157,7 +158,7 @@ extension RaftProtocol {
       }.nightly()
     }
 
-    // Three servers tolerate one that stops. Server 0 can do so as a follower, as a candidate or as the leader.
+    // A three-server cluster tolerates one failure. Server 0 may stop while it is a follower, candidate or leader.
     Model("one of three stops", Raft<3>(maxTerm: 3, transport: .unordered.losing, calmFrom: 1, stopping: [0]))
     Model("two of three stop", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 1, stopping: [0, 1]))
       .refutes("a leader stays")

@@ -1,13 +1,14 @@
 import DistCheck
 
-// Liveness is checked in models whose election timeouts stop competing from some term on (`calmFrom`), as section 5.6
-// requires: broadcastTime ≪ electionTimeout ≪ MTBF. Then a leader is elected and stays, and commits what it appends. We
-// assume that servers repeat their requests, that a message which is sent repeatedly is eventually received (strong
-// fairness for each message), and that there are at most `maxRestarts` crashes. Before `calmFrom`, candidates can split
-// the vote, but not forever, since the constraint bounds the terms. raft-elections.swift has no such bound.
+// Liveness is checked in models whose election timeouts stop competing from term `calmFrom` onwards. This reflects the
+// timing requirement of section 5.6: broadcastTime ≪ electionTimeout ≪ MTBF. A stable leader is then elected, and
+// commits every entry that it appends. We assume that servers retry their requests, that a message sent repeatedly is
+// eventually received (strong fairness for each message), and that there are at most `maxRestarts` crashes. Votes can
+// be split before `calmFrom`, but not forever, because the state constraint bounds the number of terms.
+// raft-elections.swift has no such bound.
 //
-// Nothing is assumed of the servers in `stopping`. So each can take its last step at any moment, also as the leader.
-// From the term `calmFrom` on, the other servers no longer wait for them.
+// The servers in `stopping` have no fairness assumptions, so each may halt at any time, even while it is the leader.
+// From term `calmFrom` onwards, the other servers no longer wait for them.
 extension RaftProtocol {
   /// Removes the fairness assumptions from the steps of the servers that may stop.
   func excusingStopped(_ rules: Actions<State>, _ handlers: Actions<State>) -> Actions<State> {
@@ -18,7 +19,7 @@ extension RaftProtocol {
 
   func staysUp(_ i: Server) -> Bool { !stopping.contains(i) }
 
-  /// Whether these voters make an election worth trying: a majority that stays up, or all that stay up.
+  /// Whether an election is worth trying: the voters include a surviving majority, or every surviving server.
   func areEnough(_ voters: Server.Set) -> Bool {
     voters.subtracting(stopping).isMajority || voters.union(stopping) == .all
   }
@@ -99,15 +100,15 @@ extension RaftProtocol {
     }
 
     if claimsStaleServersLearn {
-      // Servers are interchangeable, so one pair stands for all.
+      // Servers are interchangeable, so it is enough to check one pair.
       let sender: Server = 0
       let receiver: Server = 1
       let sendsRequest: Formula<State> =
         taken("RequestVote", sender, receiver) || taken("AppendEntries", sender, receiver)
       let hasCaughtUp: Formula<State> = now { s in s.currentTerm[sender] >= s.currentTerm[receiver] }
 
-      /// Section 5.1: a request of an older term is refused, and the reply tells its sender the newer term. Otherwise a
-      /// deposed leader whose successor has stopped could go on leading, and never commit anything.
+      /// Section 5.1: a server rejects a request from an older term, and replies with the newer term. Otherwise a
+      /// deposed leader whose successor has stopped could keep acting as leader without ever committing anything.
       Lemmas {
         Temporal(
           "a stale leader or candidate learns the newer term",
@@ -116,8 +117,8 @@ extension RaftProtocol {
     }
 
     if calmFrom < .max && maxRestarts == 0 {
-      /// Liveness is not checked beyond the constraint, so it would say little if elections could go on. The first
-      /// candidate of a calm term can lose, and a leader that stops costs one more election.
+      /// Liveness is checked only within the state constraint, so the result would mean little if elections continued
+      /// past it. The first candidate in a calm term may lose, and a leader that stops causes one more election.
       Lemmas { Always("elections end once it is calm") { s in s.currentTerm.max <= calmFrom + 1 + stopping.count } }
       if maxEntries > 0 && (beginsWithTwoLeaders || !stopping.isEmpty) {
         /// If the leader stops, the others may not learn what is committed until its successor commits an entry.

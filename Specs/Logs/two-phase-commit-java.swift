@@ -2,7 +2,7 @@ import DistCheck
 
 /// Maps the logs of lbinria/TwoPhase, a Java implementation of two-phase commit, to ``TwoPhaseCommit``.
 ///
-/// A line has an event, its arguments and variable updates, any of which may be missing:
+/// Each log line contains an event, its arguments and variable updates, any of which may be missing:
 /// `{"tmPrepared": [{"op": "AddElement", "path": [], "args": ["rm-0"]}], "event": "TMRcvPrepared"}`. The configuration
 /// names the resource managers: `{"RM": ["rm-0", "rm-1"]}`.
 struct TwoPhaseCommitLog<let resourceManagers: Int>: LogMapping {
