@@ -88,7 +88,7 @@ struct CRDTCounter<let nodes: Int>: Specification {
       && (!checksValue || Self.increments(in: s.seen) <= maxIncrements)
   }
 
-  /// Whether a step consists only of gossip, with no increment or reduction.
+  /// Whether a step is pure gossip: it neither increments a count nor subtracts the common minimum from all counts.
   func isGossip(_ before: State, _ after: State) -> Bool {
     Node.all.contains { n in
       Node.all.contains { o in

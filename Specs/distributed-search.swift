@@ -42,7 +42,7 @@ struct DistributedSearch<let ranks: Int>: Specification {
   /// Whether a rank syncs its file before it reports the length.
   var syncsFirst = true
 
-  // MARK: The searched graph
+  // MARK: The graph to search
 
   typealias Node = ID<Nodes, 7>
   enum Ranks {}

@@ -346,7 +346,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
       }
     }
 
-    /// A leader holds every entry committed in earlier terms. The last entry was committed in its own term.
+    /// A leader holds every entry committed in earlier terms. `committed.last!.term` is the term of the latest commit.
     Always("leader completeness") { s in
       Server.all.allSatisfy { i in
         s.role[i] != .leader || s.currentTerm[i] <= s.committed.last!.term || s.committed.isPrefix(of: s.log[i])

@@ -166,7 +166,7 @@ struct LazyTokenBucket: Specification {
   struct State: Variables {
     var tokens = 0
     var sinceRefill = 0
-    /// The contents of an ideal bucket that is refilled at every tick, in units of what one tick earns.
+    /// The level of an ideal bucket that gains one unit at every tick. A token is worth `ticksPerToken` units.
     var exact = 0
     var hasRefused = false
   }

@@ -179,7 +179,7 @@ struct Payments<let processes: Int>: BitwiseCopyable {
     return state == end
   }
 
-  /// Whether the recorded state was reached in the order in which the events happened.
+  /// Whether the actual execution, with its events in their original order, passed through the recorded state.
   func passed(through recorded: GlobalState) -> Bool {
     var state = start
     return state == recorded || log.contains { entry in Self.perform(entry.event, in: &state) && state == recorded }

@@ -78,7 +78,7 @@ final class ThinJudge: Judge {
 
   private func read() throws(Halt) {
     guard reply.fields.hasSteps, reply.fields.steps.map(reply.kind) ?? .array == .array else {
-      throw .malformed("with a thin specification, every reply must include a \"steps\" array")
+      throw .malformed("with a thin specification, every reply must list the possible next steps in a \"steps\" array")
     }
     if reply.fields.refuses != nil { coverage.unchecked = "the driver lists its own steps, so \"refuses\" is ignored" }
 

@@ -102,7 +102,7 @@ import Testing
   @Test(arguments: [
     ("", "--with missing.swift", "missing.swift: no such file", 64),
     ("", "--with folder.swift", "folder.swift: cannot be read", 64),
-    ("", "--with notes.txt", "notes.txt: is not a Swift file: its name does not end in .swift", 65),
+    ("", "--with notes.txt", "notes.txt: not a Swift file; the name must end in .swift", 65),
     ("", "--with ./steps.swift", "./steps.swift: is already being compiled with the specification; leave it out", 64),
     (
       "", "--with numbers.swift --with numbers.swift",

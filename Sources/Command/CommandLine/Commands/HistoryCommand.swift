@@ -37,7 +37,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   @Option(
     name: .customLong("svg"),
     help: ArgumentHelp(
-      "Write an SVG diagram of each violation to this file, or of the history if there are no violations.",
+      "Write an SVG diagram to this file. It shows each violation, or the history if there are no violations.",
       valueName: "file"),
     completion: .file())
   var picture: String?

@@ -33,7 +33,7 @@ final class SieveAnalysis: Sendable {
   /// - Parameter threads: The number of threads of the search, or nil for one per processor.
   func during<Result>(threads: Int?, _ search: () async throws -> Result) async throws -> Result {
     guard !isCached else { return try await search() }
-    // Wait first, because a short search has no use for the filter and should not share its processors for nothing.
+    // Wait before building the filter. A short search does not need it, and the build would compete for CPU time.
     let delay = Duration.milliseconds(threads ?? .max < Machine.processors ? 500 : 3_000)
     // The search works without the filter, so ignore any failure to build it.
     async let _ = try? write(after: delay)

@@ -19,7 +19,7 @@ package struct SourceFile: Sendable {
   init(path: String) throws(CommandError) {
     self.path = path
     guard path.hasSuffix(".swift") else {
-      throw CommandError(.notASpecification, "\(path): is not a Swift file: its name does not end in .swift")
+      throw CommandError(.notASpecification, "\(path): not a Swift file; the name must end in .swift")
     }
     if URL(fileURLWithPath: path).path.contains(where: \.isNewline) {
       throw CommandError(.usage, "\(path): its path contains a line break, which the compiler cannot handle")

@@ -23,8 +23,9 @@ final class Encoding {
     var hasThresholds: Bool = false
     /// Whether quantifiers are also instantiated for the constants of the query.
     var enumerates: Bool = false
-    /// Whether instances are directed at the last formula: every read of the state is a trigger, and large sets are
-    /// intersected only with the sets of that formula. `weight` then applies only to axioms.
+    /// Whether quantifier instantiation is goal-directed, where the goal is the query's last formula. If so, every read
+    /// of the state is a trigger, quorums are intersected only with the sets in the goal, and `weight` applies
+    /// only to axioms.
     var isDirected: Bool = false
     /// Whether a directed query also instantiates quantifiers with keys that occur only inside a quantifier. Triggers
     /// cannot match such keys.
