@@ -174,6 +174,24 @@ import Testing
     let text = lines.map { prefix + $0 + "\n" }.joined()
     #expect(answer(Array(text.utf8), .jepsenTable) == "inconclusive")
   }
+
+  @Test(arguments: ["", "INFO  jepsen.util - "], ["1 ok :read 2", "1 ok read 2", "b :read 2", "b :o k :read 2"])
+  func aGarbledLineCountsIfItsProcessNeverCompletes(prefix: String, garbled: String) {
+    let process = garbled.prefix(1)
+    let lines = ["0 :invoke :read nil", "0 :ok :read nil", "\(process) :invoke :read nil", garbled]
+    func verdict(_ lines: [String]) -> String {
+      answer(Array(lines.map { prefix + $0 + "\n" }.joined().utf8), .jepsenTable)
+    }
+
+    #expect(verdict(lines) == "inconclusive")
+    #expect(verdict(lines + ["\(process) :ok :read nil"]) == "holds")
+  }
+
+  @Test(arguments: [("b,okread,x", "inconclusive"), ("b,okay,raed,x", "inconclusive"), ("c,okread,x", "holds")])
+  func aGarbledRowCountsIfItsProcessNeverCompletes(row: String, expected: String) {
+    let text = "process,type,f,value\na,invoke,read,\na,ok,read,\nb,invoke,read,\n\(row)\n"
+    #expect(answer(Array(text.utf8), .csv) == expected)
+  }
 }
 
 extension RecordedHistory {

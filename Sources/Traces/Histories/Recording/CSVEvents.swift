@@ -142,6 +142,7 @@ struct CSVEvents {
       cells.count >= names.count && hasNumber && !words[anchor].isEmpty && !words.contains { $0.contains(" ") }
     let hasKeyword = words.count > 1 && words.contains { Self.types.contains($0) || isFunction($0) }
     guard isFullRow || hasKeyword || words.first.flatMap({ Double($0) }) != nil else {
+      events.attributeSkippedLine(line, to: text(columns[.process], cells))
       return events.skipForeignLine(line)
     }
     events.skipDamagedLine(

@@ -69,6 +69,14 @@ struct EventParser {
     keyed?.skipped.addComment(at: place)
   }
 
+  /// Remembers which process a skipped line would belong to, in case it turns out to be a garbled completion.
+  mutating func attributeSkippedLine(_ line: Int, to process: String?) {
+    guard let process else { return }
+    let place = (line, builder.position)
+    builder.skipped.linesByProcess[process] = place
+    keyed?.skipped.linesByProcess[process] = place
+  }
+
   mutating func skipForeignLine(_ line: Int) {
     builder.skipForeignLine(line)
     keyed?.skipForeignLine(line)

@@ -3,6 +3,7 @@ import DistCheckLogs
 extension HistoryBuilder {
   /// Builds the history. O(operations).
   mutating func finish() throws(LogError) -> RecordedHistory {
+    blameSkippedLinesForMissingCompletions()
     let withAnswers = try rivalWithUnknownErrorsAsAnswers()
     let type = try workload == nil ? inferredType() : .register
     if workload == .kafka {

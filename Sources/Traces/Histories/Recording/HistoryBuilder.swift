@@ -238,6 +238,18 @@ struct HistoryBuilder {
     return true
   }
 
+  /// Marks a skipped line as damaged if it names a process whose operation never completes. Otherwise, the result in
+  /// a garbled completion would go unchecked.
+  mutating func blameSkippedLinesForMissingCompletions() {
+    guard collectedCount == nil, !skipped.linesByProcess.isEmpty else { return }
+
+    for case (let process, .busy) in running.enumerated() {
+      let name = processes[Int32(process)]
+      guard let place = skipped.linesByProcess[name], place.event > latestEvents[process] else { continue }
+      skipped.addDamage(at: place, "the line may complete the operation of process \(name), but cannot be parsed")
+    }
+  }
+
   private mutating func complete(
     _ index: Int, _ function: Function, of process: Int32, _ event: Event, _ fields: EventFields,
     _ outcome: RecordedHistory.Outcome

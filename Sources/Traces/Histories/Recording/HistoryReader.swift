@@ -133,6 +133,7 @@ struct HistoryReader {
       if format == .jepsenTable, case .event = JepsenLog.parse(line, isTable: false) {
         return events.skipDamagedLine(number, Self.brokenOperation)
       }
+      events.attributeSkippedLine(number, to: JepsenLog.processColumn(of: line, isTable: format == .jepsenTable))
       // Other messages are normal in jepsen.log, so the report does not mention them.
       return format == .jepsenLog ? events.skipComment(number) : events.skipForeignLine(number)
     }

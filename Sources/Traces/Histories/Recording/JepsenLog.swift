@@ -48,6 +48,19 @@ enum JepsenLog {
     }
   }
 
+  /// The word in the position where an operation has its process.
+  static func processColumn(of line: UnsafeRawBufferPointer, isTable: Bool) -> String? {
+    var rest = line[...]
+    // Only the logger jepsen.util prints operations.
+    while !isTable, !word(&rest).starts(with: "jepsen.util".utf8) {
+      if rest.isEmpty { return nil }
+    }
+
+    let first = word(&rest)
+    let process = first.elementsEqual("-".utf8) ? word(&rest) : first
+    return String(decoding: process.drop { $0 == UInt8(ascii: ":") }, as: UTF8.self)
+  }
+
   private typealias Text = Slice<UnsafeRawBufferPointer>
 
   private static func operation(_ process: Text, _ type: Text, _ text: Text) -> Line {

@@ -17,6 +17,8 @@ struct SkippedLines {
   private(set) var lastDamage: (place: Place, reason: String)?
   /// Whether the completion of an update was left out, because its invocation is lost.
   var hasDroppedUpdate: Bool = false
+  /// For each word that a skipped line had in its process column, the last such line.
+  var linesByProcess: [String: Place] = [:]
   var lostUpdates: LostUpdates = LostUpdates()
   /// The error to throw if the file has no events at all, because it is then probably not a history.
   var refusal: LogError?
