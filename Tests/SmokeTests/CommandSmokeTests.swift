@@ -163,8 +163,9 @@ import Testing
     #expect(broken == ["fits"])
   }
 
+  /// With room for four letters, no property notices a mutant that receives one letter too many.
   @Test func mutateTriesChanges() async throws {
-    let report = try json(await run("mutate", ["--json", "--strict"]), code: 1)
+    let report = try json(await run("mutate", model: "spare room", ["--json", "--strict"]), code: 1)
     let verdicts = report.objects("mutants").compactMap { $0.string("verdict") }
     #expect(verdicts.contains("noticed"))
   }

@@ -44,6 +44,7 @@ enum Inbox {
         Model("nothing sent", Inbox(sent: 0))
         Model("waits for more", Inbox(mayFinish: false))
         Model("too small", Inbox(room: 2))
+        Model("spare room", Inbox(room: 4))
         Model("no fairness", Inbox(claimsDelivery: true))
         Model("overflow", Inbox(sent: 5, room: 5))
         Model("duplicates", Inbox(duplicates: true)).faults(.none)
