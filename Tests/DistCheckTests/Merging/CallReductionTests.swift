@@ -72,7 +72,8 @@ import Testing
       var options = SearchOptions(threads: 1)
       options.mergesCalls = reduces
       options.coversStates = reduces
-      let system = try HiddenEffects<CallComparison.Flag>(effect: effect).lowered()
+      var system = try HiddenEffects<CallComparison.Flag>(effect: effect).lowered()
+      if effect == .savedFault { system = system.withFaults([.loss: 1]) }
 
       let trace = try #require(Checker(system, options: options).check().counterexample)
       #expect(try Checker(system).replay(trace.token).violated == ["good"])
