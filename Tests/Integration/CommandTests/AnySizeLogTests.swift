@@ -63,6 +63,10 @@ import Testing
           Lemmas {
             Always("sent") { s in s.sent.allSatisfy { $0.after < s.primary.count && $0.entries.last == s.primary[$0.after + 1] } }
           }
+          Always("no agreement beyond the end") { s in
+            let last = s.backup.count + 1
+            return !s.primary.agrees(with: s.backup, upTo: last) && !s.backup.agrees(with: s.primary, upTo: last)
+          }
           Always("ghost") { s in s.written == Subset { s.primary.indices.contains($0.value) } }
           Always("no gaps") { s in s.written.allSatisfy { $0 == 1 || s.written.contains($0.previous) } }
           Always("sequence") { s in s.primary.contains(true) == !s.primary.allSatisfy { !$0 } }
