@@ -201,6 +201,6 @@ import Testing
 
   @Test func aTypeInABranchExcludesNoSize() async throws {
     let outcome = try await prove(variant: 12)
-    #expect(outcome.code == 20 && outcome.errors.contains(/votes.swift:24: .* needs 8 ≥ nodes/), "\(outcome)")
+    #expect(outcome.code == 20 && outcome.errors.contains(/votes.swift:24: .* requires 8 ≥ nodes/), "\(outcome)")
   }
 }

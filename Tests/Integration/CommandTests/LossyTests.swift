@@ -38,7 +38,7 @@ import Testing
     let outcome = try await Library.run(.constants, "--model", "small", "--lossy", "bitstate=8", "--threads", "1")
     #expect(outcome.code == 20)
     #expect(outcome.output.contains("no problems found in a lossy search"))
-    #expect(outcome.output.contains("with probability above 0.99;"))
+    #expect(outcome.output.contains("at least one state was omitted is above 0.99;"))
   }
 
   @Test(
