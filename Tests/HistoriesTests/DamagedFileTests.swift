@@ -175,7 +175,13 @@ import Testing
     #expect(answer(Array(text.utf8), .jepsenTable) == "inconclusive")
   }
 
-  @Test(arguments: ["", "INFO  jepsen.util - "], ["1 ok :read 2", "1 ok read 2", "b :read 2", "b :o k :read 2"])
+  @Test(arguments: ["", "INFO  jepsen.util - "], ["1 ok :read 2", "1ok :read 2", ":ok :read 2", "b :read 2"])
+  func aGarbledLineWithAFunctionIsAlwaysAGap(prefix: String, garbled: String) {
+    let text = ["0 :invoke :read nil", "0 :ok :read nil", garbled].map { prefix + $0 + "\n" }.joined()
+    #expect(answer(Array(text.utf8), .jepsenTable) != "holds")
+  }
+
+  @Test(arguments: ["", "INFO  jepsen.util - "], ["1 ok read 2", "b :ok:read 2", "b :o k :read 2"])
   func aGarbledLineCountsIfItsProcessNeverCompletes(prefix: String, garbled: String) {
     let process = garbled.prefix(1)
     let lines = ["0 :invoke :read nil", "0 :ok :read nil", "\(process) :invoke :read nil", garbled]

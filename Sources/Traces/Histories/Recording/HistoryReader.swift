@@ -133,11 +133,22 @@ struct HistoryReader {
       if format == .jepsenTable, case .event = JepsenLog.parse(line, isTable: false) {
         return events.skipDamagedLine(number, Self.brokenOperation)
       }
-      events.attributeSkippedLine(number, to: JepsenLog.processColumn(of: line, isTable: format == .jepsenTable))
+
+      let columns = JepsenLog.leadingColumns(of: line, isTable: format == .jepsenTable)
+      if columns.contains(where: isFunctionKeyword) {
+        return events.skipDamagedLine(number, Self.brokenOperation, remains: line)
+      }
+      events.attributeSkippedLine(number, to: columns.first.map { String($0.trimmingPrefix(":")) })
       // Other messages are normal in jepsen.log, so the report does not mention them.
       return format == .jepsenLog ? events.skipComment(number) : events.skipForeignLine(number)
     }
     if cuts.isLineUnfinished { noteEnding(of: line, number) }
+  }
+
+  /// Whether a word is a keyword that names a function, such as `:read`.
+  private func isFunctionKeyword(_ word: String) -> Bool {
+    let name = String(word.dropFirst())
+    return word.hasPrefix(":") && Function(named: events.builder.options.functions[name] ?? name) != nil
   }
 
   private static let brokenOperation: String = "the line looks like an operation, but cannot be parsed"

@@ -48,17 +48,16 @@ enum JepsenLog {
     }
   }
 
-  /// The word in the position where an operation has its process.
-  static func processColumn(of line: UnsafeRawBufferPointer, isTable: Bool) -> String? {
+  /// The words in the positions where an operation has its process, its type and its function.
+  static func leadingColumns(of line: UnsafeRawBufferPointer, isTable: Bool) -> [String] {
     var rest = line[...]
     // Only the logger jepsen.util prints operations.
     while !isTable, !word(&rest).starts(with: "jepsen.util".utf8) {
-      if rest.isEmpty { return nil }
+      if rest.isEmpty { return [] }
     }
 
-    let first = word(&rest)
-    let process = first.elementsEqual("-".utf8) ? word(&rest) : first
-    return String(decoding: process.drop { $0 == UInt8(ascii: ":") }, as: UTF8.self)
+    let words = (0..<4).map { _ in String(decoding: word(&rest), as: UTF8.self) }
+    return Array(words.drop { $0 == "-" }.prefix(3))
   }
 
   private typealias Text = Slice<UnsafeRawBufferPointer>
