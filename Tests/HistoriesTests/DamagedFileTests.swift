@@ -181,6 +181,26 @@ import Testing
     #expect(answer(Array(text.utf8), .jepsenTable) != "holds")
   }
 
+  @Test(arguments: ["", "INFO  jepsen.util - "], ["1ok :draw 2", ":ok :draw 2"])
+  func aGarbledLineWithACustomFunctionIsAGap(prefix: String, garbled: String) throws {
+    var options = ReadingOptions()
+    options.workload = .object
+    func hasGap(_ line: String) throws -> Bool {
+      let lines = ["1 :invoke :draw nil", line, "0 :invoke :draw nil", "0 :ok :draw 1"]
+      return try !RecordedHistory(file: Array(lines.map { prefix + $0 + "\n" }.joined().utf8), options).gaps.isEmpty
+    }
+
+    #expect(try !hasGap("1 :ok :draw 2"))
+    #expect(try hasGap(garbled))
+  }
+
+  @Test(arguments: ["read", "write"]) func onlyALostUpdateCanRepeatAValue(meaning: String) throws {
+    var options = ReadingOptions()
+    options.functions = ["draw": meaning]
+    let text = "0 :invoke :write 1\n0 :ok :write 1\n1 :invo\n1 :ok :draw 1\n"
+    #expect(try RecordedHistory(file: Array(text.utf8), options).damage.mayRepeatValue == (meaning == "write"))
+  }
+
   @Test(arguments: ["", "INFO  jepsen.util - "], ["1 ok read 2", "b :ok:read 2", "b :o k :read 2"])
   func aGarbledLineCountsIfItsProcessNeverCompletes(prefix: String, garbled: String) {
     let process = garbled.prefix(1)

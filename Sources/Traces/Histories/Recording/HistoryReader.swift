@@ -91,6 +91,8 @@ struct HistoryReader {
   private var plume = PlumeText()
   private var table: CSVEvents?
   private var cuts: PossibleCuts = PossibleCuts()
+  /// The functions of a user-defined data type that Jepsen's text has named so far.
+  private var customFunctions: Set<String> = []
   /// The last line, if it has no line ending and its format has no closing bracket to show that it is complete.
   private var unfinished: (bytes: [UInt8], number: Int)?
   /// The error to throw if no line has a known format.
@@ -122,10 +124,10 @@ struct HistoryReader {
 
   private mutating func takeJepsenLine(_ line: UnsafeRawBufferPointer, _ number: Int) throws(LogError) {
     switch JepsenLog.parse(line, isTable: format == .jepsenTable) {
-    case .event(let event): try events.take(event[...], number, isJSON: false)
+    case .event(let event, let function): try takeJepsenEvent(event, function: function, number)
     case .short(let event, let isInvocation, let function)
     where !PossibleCuts.isCut(after: function, lacksArgument: isInvocation, events.builder.options):
-      try events.take(event[...], number, isJSON: false)
+      try takeJepsenEvent(event, function: function, number)
       cuts.addShortLine(number, operation: events.builder.latestOperationLine)
     case .short, .damaged: return events.skipDamagedLine(number, Self.brokenOperation, remains: line)
     case .foreign:
@@ -147,8 +149,14 @@ struct HistoryReader {
 
   /// Whether a word is a keyword that names a function, such as `:read`.
   private func isFunctionKeyword(_ word: String) -> Bool {
+    guard word.hasPrefix(":") else { return false }
     let name = String(word.dropFirst())
-    return word.hasPrefix(":") && Function(named: events.builder.options.functions[name] ?? name) != nil
+    return customFunctions.contains(name) || events.builder.options.function(named: name) != nil
+  }
+
+  private mutating func takeJepsenEvent(_ event: [UInt8], function: String, _ number: Int) throws(LogError) {
+    try events.take(event[...], number, isJSON: false)
+    if events.builder.workload == .object { customFunctions.insert(function) }
   }
 
   private static let brokenOperation: String = "the line looks like an operation, but cannot be parsed"

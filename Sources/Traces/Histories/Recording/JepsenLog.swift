@@ -6,7 +6,7 @@
 enum JepsenLog {
   enum Line {
     /// An operation, as a map in EDN.
-    case event([UInt8])
+    case event([UInt8], function: String)
     /// An operation without a value. Jepsen always writes a value, so the line may be truncated.
     case short([UInt8], isInvocation: Bool, function: String)
     case damaged
@@ -67,17 +67,17 @@ enum JepsenLog {
     let function = word(&rest)
     guard function.count > 1, !containsOperation(text) else { return .damaged }
 
+    let name = String(decoding: function.drop { $0 == UInt8(ascii: ":") }, as: UTF8.self)
     let head = [("{:process ", process), (" :type ", type), (" :f ", function)].flatMap { $0.utf8 + Array($1) }
     // Skip the value of a nemesis (fault injection) event. It is not needed, and may not be valid EDN.
-    if process.suffix(7).elementsEqual("nemesis".utf8) { return .event(head + "}".utf8) }
+    if process.suffix(7).elementsEqual("nemesis".utf8) { return .event(head + "}".utf8, function: name) }
 
     let event = head + " :value ".utf8 + value(in: rest) + "}".utf8
     let value = rest.drop { $0 <= 0x20 }
     if value.count < 3, "nil".utf8.starts(with: value) {
-      let name = String(decoding: function.drop { $0 == UInt8(ascii: ":") }, as: UTF8.self)
       return value.isEmpty ? .short(event, isInvocation: type.count == ":invoke".count, function: name) : .damaged
     }
-    return .event(event)
+    return .event(event, function: name)
   }
 
   /// Whether the rest of a line has a second operation, which was appended to a truncated line.

@@ -15,7 +15,7 @@ struct PossibleCuts {
   /// Whether a line that ends right after the function name must have been truncated.
   static func isCut(after name: String, lacksArgument: Bool, _ options: ReadingOptions) -> Bool {
     guard options.workload == nil, !options.ignored.contains(name) else { return false }
-    guard let function = Function(named: options.functions[name] ?? name) else {
+    guard let function = options.function(named: name) else {
       return (ReadingOptions.functionNames + options.functions.keys).contains { $0.hasPrefix(name.lowercased()) }
     }
     return lacksArgument && function.takesArgument && function.workload == nil

@@ -34,6 +34,9 @@ public struct ReadingOptions: Sendable {
   public static let functionNames = Function.allCases.map { "\($0.name)" }
 
   public init(type: RecordedHistory.ObjectType? = nil) { self.type = type }
+
+  /// The built-in function that a name in the file stands for, after the renamings in ``functions``.
+  func function(named name: String) -> Function? { Function(named: functions[name] ?? name) }
 }
 
 extension RecordedHistory {

@@ -34,7 +34,7 @@ struct RecordFields {
     isWhole = builder.workload == .object
 
     if let recorded = field(.f) { name = event.shown(recorded) }
-    if !isWhole { function = Function(named: builder.options.functions[name] ?? name) }
+    if !isWhole { function = builder.options.function(named: name) }
     common = "\"f\":\(JSON.string(name))" + member("key", field(.key)) + member("final", field(.final))
   }
 
