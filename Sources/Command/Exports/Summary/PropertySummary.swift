@@ -4,6 +4,8 @@ import DistCheckReporting
 struct PropertySummary {
   private typealias Property = FileResults.PropertyResult
 
+  private static let causesHeading: String = "and fails, as it should, with"
+
   private let file: FileResults
   private let style: Style
   private let columns: Int
@@ -30,7 +32,7 @@ struct PropertySummary {
     let hasCauses = listed.contains { !file.causes(of: $0).isEmpty }
     let countWidth = listed.contains { $0.models(.holds).count > 9 } ? 9 : 8
     var heading = listed.contains { $0.mark == .holds } || hasCauses ? "holds in" : ""
-    if hasCauses { heading = heading.padded(to: countWidth) + "  and fails, as it should, with" }
+    if hasCauses { heading = heading.padded(to: countWidth) + "  " + Self.causesHeading }
 
     var lines: [String] = []
     for (specification, properties) in listed.groups(by: { file.hasSeveralSpecifications ? $0.specification : nil }) {
@@ -42,7 +44,7 @@ struct PropertySummary {
         let row = SummaryRow(
           mark: property.mark, name: name(of: property),
           result: problem.map { property.mark.colored($0, style) } ?? file.support(of: property).padded(to: countWidth),
-          details: problem == nil ? file.causes(of: property) : [], separator: ";")
+          details: problem == nil ? file.causes(of: property) : [], separator: ";", detailsHeading: Self.causesHeading)
         lines += row.lines(nameWidth: nameWidth, style, columns: columns)
       }
     }

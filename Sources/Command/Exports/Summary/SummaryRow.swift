@@ -7,6 +7,8 @@ struct SummaryRow {
   var result: String = ""
   var details: [String] = []
   var separator: String = ""
+  /// The heading of the details' column. If there is one, a long list can move below the row, after this text.
+  var detailsHeading: String?
 
   func lines(nameWidth: Int, _ style: Style, columns: Int) -> [String] {
     var lines = [name].flowed(to: columns - 4, separator: "").enumerated().map {
@@ -18,11 +20,26 @@ struct SummaryRow {
         lines[lines.count - 1] = lines[lines.count - 1].padded(to: column) + text
       }
     }
+
     let start = nameWidth + 6
     put(result.wrapped(to: columns - start), at: start)
+
     let afterResult = start + result.width + 2
     let column = columns - afterResult >= min(24, details.map(\.width).max() ?? 0) ? afterResult : 6
-    put(details.flowed(to: columns - column, separator: separator), at: column)
+    let beside = details.flowed(to: columns - column, separator: separator)
+    // A list is easier to find in its column, so it only moves if the row becomes at least two lines shorter.
+    if let below = headedDetails(width: columns - 6), beside.count - (1 + below.count) >= 2 {
+      put(below, at: 6)
+    } else {
+      put(beside, at: column)
+    }
+
     return lines.map { String($0.reversed().drop { $0 == " " }.reversed()) }
+  }
+
+  private func headedDetails(width: Int) -> [String]? {
+    guard let detailsHeading, let first = details.first else { return nil }
+    let items: [String] = ["\(detailsHeading) \(first)"] + details.dropFirst()
+    return items.flowed(to: width, separator: separator)
   }
 }
