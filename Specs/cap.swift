@@ -9,8 +9,8 @@ import DistCheck
 ///
 /// This specification models their centralised algorithm (sections 3.2.1, 4.3 and 4.4). Node 0 stores a register. Each
 /// node serves one client, whose reads and writes it forwards to node 0. Since a node sees only the messages that it
-/// receives, it cannot distinguish a lost reply from a slow one. It must either keep waiting or answer from its local
-/// copy:
+/// receives, it cannot distinguish a lost reply from a slow one. It must either keep waiting or answer alone, from its
+/// local copy:
 ///
 /// | a node answers alone | delays        | no message is lost             | partition                  |
 /// |----------------------|---------------|--------------------------------|----------------------------|

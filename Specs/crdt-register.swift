@@ -77,7 +77,7 @@ struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: St
   func merge(_ r: Payload, _ o: Payload) -> Payload { compare(r, o) ? o : r }
 
   var properties: Properties<State> {
-    // Without a tie-break, merge is not commutative. With a slow clock, a write can make the state smaller.
+    // Without a tie-break, merge is not commutative. With skewed clocks, a write can make the state smaller.
     if breaksTies && clock != .skewed { Lemmas { semilattice } }
     eventualConsistency
     // This ensures that a write never loses to an older write that its replica had already seen.

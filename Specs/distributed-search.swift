@@ -30,7 +30,7 @@ struct DistributedSearch<let ranks: Int>: Specification {
 
   // The rules that make the search correct. For each rule, there is a model that breaks it.
 
-  /// Whether a level ends only when all batches are stored and answered. Otherwise the end messages suffice.
+  /// Whether a level ends only when all batches are stored and acknowledged. If not, ranks wait only for end messages.
   var countsBatches = true
   /// Whether a rank with a backlog continues to store batches.
   var alwaysReceives = true

@@ -66,7 +66,7 @@ struct FLP<let n: Int>: Specification {
     } else {
       // All proposals of a round are for the same value, because two majorities share a process.
       let proposed = Value.all.first { v in s.count(.proposal(v), at: p) > 0 }
-      // Any other fixed choice fails too. Try `proposed ?? 1`. The choice must be the same for all processes.
+      // Any other deterministic rule fails too. Try `proposed ?? 1`. The rule must treat all processes alike.
       let x = proposed ?? 0
       if s.count(.proposal(x), at: p) > 1 || isHasty { s.decision[p] = x }
       s.sent[p].enqueue(.report(x))

@@ -57,7 +57,7 @@ struct KafkaTransactions: Specification {
     var isOngoing = false
     var committedOffset: Offset = 0
 
-    // The partition with the results.
+    // The state of the output partition, which stores the results.
     var partitionEpoch: Epoch = 0
     /// Results that are neither committed nor aborted.
     var open = Bag<4, Offset>()

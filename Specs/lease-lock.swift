@@ -23,7 +23,7 @@ struct LeaseLock<let machines: Int>: Specification {
   var fenced = Requests.none
   /// How long a lease lasts.
   var term = 2
-  /// How long before its lease expires a client stops using it. The clock skew is 1 tick, unless a clock drifts.
+  /// How long before its lease expires a client stops using it. Clocks differ by at most 1 tick, unless one drifts.
   var margin = 1
   /// Whether client 1 stops forever as soon as it has a lease.
   var holderStops = false

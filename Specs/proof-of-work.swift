@@ -24,7 +24,7 @@ struct DoubleSpend: Specification {
     var behind: Bounded<-255, 255> = 0
   }
 
-  /// Whether the attacker has caught up, or already has as many blocks as the seller is waiting for.
+  /// Whether the attacker has at least `confirmations` blocks, and at least as many as the honest chain.
   func hasWon(_ s: State) -> Bool { s.behind <= s.confirmed - confirmations }
 
   func mayStop(_ s: State) -> Bool { hasWon(s) || s.behind == patience }

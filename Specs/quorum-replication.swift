@@ -172,7 +172,7 @@ struct QuorumReplication<let nodes: Int>: Specification {
 
     Model("sloppy quorum", QuorumReplication<4>(isSloppy: true)).faults([.crash: 1])
       .refutes("reads see acknowledged writes")
-    // An acknowledged write may exist only on the stand-in.
+    // Even if only the stand-in has an acknowledged write, hinted handoff ensures that it reaches all replicas.
     Model("sloppy quorum, in the end", QuorumReplication<4>(readQuorum: 3, writeQuorum: 1, isSloppy: true))
       .faults([.crash: 1])
       .checking(

@@ -16,7 +16,7 @@ import DistCheck
 ///
 /// Liveness assumes weak fairness: a repeated request is eventually answered, a candidate with a majority becomes
 /// leader, and some election timeout expires while there is no leader. It also assumes broadcastTime ≪ electionTimeout,
-/// as in section 5.6, so a server does not time out while it is waiting for votes or receiving heartbeats
+/// as in section 5.6, so a server does not time out while it is waiting for replies or receiving heartbeats
 /// (`timeoutsAreLong`). Finally, it assumes that servers eventually stop crashing, and that one server eventually times
 /// out well before the others, which is the purpose of randomised timeouts.
 struct RaftElections<let servers: Int, let maxLag: Int>: Specification {

@@ -142,7 +142,7 @@ struct RaftJointConsensus<let servers: Int>: Specification {
     Model(
       "two of three stop", RaftJointConsensus<4>(new: [1, 2, 3], maxEntries: 5, failing: [1, 3], electsRemoved: true)
     ).expects(.violates("the change is completed"))
-    // The leader stops when only the departing server has the new configuration. That server then refuses to vote.
+    // The leader stops when only the departing server has the new configuration. Its vote is needed, but it refuses.
     Model("removed servers are not elected", RaftJointConsensus<4>(new: [1, 2, 3], maxEntries: 5, failing: [1]))
       .expects(.violates("the change is completed"))
   }

@@ -1,7 +1,7 @@
 import DistCheck
 
-/// Leader election on a unidirectional ring. Names are passed round the ring, and a node discards any name larger than
-/// its own. A node that receives its own name becomes the leader.
+/// Leader election on a unidirectional ring. Names are passed round the ring, and a candidate discards any name larger
+/// than its own. Other nodes forward every name. A candidate that receives its own name becomes the leader.
 ///
 /// The algorithm is due to Chang and Roberts (1979). This file follows Merz's PlusCal module `ChangRoberts` from
 /// https://github.com/tlaplus/Examples, and uses the same labels and identifiers. As in that module, the smallest name

@@ -101,7 +101,7 @@ struct ChandyLamport<let processes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.isComplete }
 
   static var models: Models {
-    // With two processes, `maxEvents` has no effect: no coin gets past the markers.
+    // With two processes, `maxEvents` has no effect: coins cannot overtake markers, so they cannot keep circulating.
     Model("two processes", ChandyLamport<2>(coins: 2))
       .expects(.holds, distinctStates: 11_767, generatedStates: 14_123, depth: 22)
     Model("three processes", ChandyLamport<3>(coins: 2, maxEvents: 2))

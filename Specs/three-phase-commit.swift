@@ -12,7 +12,7 @@ import DistCheck
 /// site has committed.
 ///
 /// When the coordinator crashes, a backup takes over and proceeds in two steps:
-/// 1. It moves every other site to the same state as itself.
+/// 1. It moves every undecided site that it can reach to the same state as itself.
 /// 2. If it is prepared, it commits. Otherwise it aborts.
 ///
 /// Assumptions: sites fail only by crashing, and never recover. Messages between live sites arrive on time, so a

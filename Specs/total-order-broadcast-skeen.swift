@@ -10,7 +10,7 @@ import DistCheck
 /// 3. The highest proposal becomes the final timestamp, so a message can only move towards the back of a queue.
 /// 4. A process delivers the message at the head of its queue as soon as that message's timestamp is final.
 ///
-/// No message can later be ordered ahead of a delivered one. Queued messages only move backwards, and future messages
+/// No message can later be ordered ahead of a delivered one. Queued timestamps only increase, and future messages
 /// get higher timestamps because the process advances its clock to every final timestamp.
 ///
 /// Assumptions: messages may be delayed but are never lost, and processes do not fail. Each process sends at most one

@@ -1,7 +1,7 @@
 -- Specs/duelling-proposers.swift, model "three proposers" with maxCrashes=0, for Rumur.
 --
 -- Rumur has neither temporal formulas nor fairness. Its `liveness` says only that a decision is always possible, which
--- is weaker than the property that distcheck and Spin check: it would also hold if the proposers could duel for ever.
+-- is weaker than the property that distcheck and Spin check: it would also hold if the proposers could duel forever.
 
 type
   -- Not scalarsets, because the other tools explore this model without symmetry.

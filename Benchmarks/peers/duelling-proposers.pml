@@ -53,7 +53,7 @@ active proctype oracle() {
   :: leaders = leaders ^ 1
   :: leaders = leaders ^ 2
   :: leaders = leaders ^ 4
-  /* Spin is fair to every process. Without this step the oracle would have to change its mind for ever, and the
+  /* Spin is fair to every process. Without this step the oracle would have to change its mind forever, and the
      property would hold for that reason alone. */
   :: leaders = leaders
   od

@@ -1,6 +1,6 @@
 /* Specs/raft.swift, model "four terms", for Spin.
 
-   The state constraint allows four terms, one entry in a log, one message on its way and no restart. Guards disable the
+   The state constraint allows four terms, one entry in a log, one message in flight and no restart. Guards disable the
    steps that would leave it, and the types have no room beyond it: a log is the term of its entry, or 0 if it is empty.
    "Log matching" cannot fail for such logs, so it is left out.
 

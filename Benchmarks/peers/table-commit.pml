@@ -18,7 +18,7 @@
 #define DONE (LAST_WAIT + 3)
 #define CRASHED (LAST_WAIT + 4)
 
-/* What is on its way for the latest attempt. */
+/* What is in flight for the latest attempt. */
 #define NONE 0
 #define REQUEST 1
 #define ACCEPTED 2
@@ -37,7 +37,7 @@ unsigned pointer : 2;  /* FILE_OF a writer, or 0 for none */
 
 #define FILE_OF(i) (i + 1)
 
-/* The base is dead once the writer sends no more requests, and none is on its way. */
+/* The base is dead once the writer sends no more requests, and none is in flight. */
 inline resetBase(i) {
   w[i].base = (w[i].line < LAST_WAIT || w[i].late || w[i].message == REQUEST -> w[i].base : 0)
 }
@@ -58,7 +58,7 @@ inline step(i) {
   if
   :: w[i].line == READ -> w[i].base = pointer; w[i].line = WRITE
   :: w[i].line == WRITE -> w[i].hasFile = 1; w[i].line = SEND
-  /* The first attempt, or a time-out and the next attempt. */
+  /* The first attempt, or a timeout and the next attempt. */
   :: w[i].line < LAST_WAIT -> stopWaiting(i); w[i].message = REQUEST; w[i].line++
   :: w[i].line == LAST_WAIT -> stopWaiting(i); w[i].line = DONE
   :: w[i].line == VERIFY -> w[i].line = (w[i].inHistory -> DONE : CLEAN_UP)

@@ -5,7 +5,7 @@ import DistCheck
 /// A writer writes a new file, and asks the catalog to swap the table's pointer by compare-and-set. It removes its file
 /// only if the swap was refused and the table's history does not have the file.
 ///
-/// Every request of every writer can be on its way at once, so `capacity` is `writers` times `attempts`.
+/// Every request of every writer can be in flight at once, so `capacity` is `writers` times `attempts`.
 struct TableCommit<let writers: Int, let capacity: Int>: Specification {
   typealias Writer = ID<Writers, writers>
   var attempts = 2

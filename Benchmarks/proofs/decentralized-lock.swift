@@ -13,7 +13,7 @@ struct DecentralizedLock<let nodes: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var holders: Node.Set
-    /// For each sender, the nodes to which the lock is on its way.
+    /// For each sender, the nodes to which the lock is in flight.
     var messages = Node.Map<Node.Set>([])
   }
 

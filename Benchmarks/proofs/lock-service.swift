@@ -12,9 +12,9 @@ struct LockService<let nodes: Int>: Specification {
   var releasesBeforeUnlocking = true
 
   struct State: BitwiseCopyable {
-    /// The nodes whose request is on its way to the server.
+    /// The nodes whose request is in flight to the server.
     var requests = Node.Set()
-    /// The nodes to which a grant is on its way.
+    /// The nodes to which a grant is in flight.
     var grants = Node.Set()
     /// The nodes that have sent the lock back, until the server receives it.
     var unlocks = Node.Set()

@@ -16,7 +16,7 @@ struct RingElection<let nodes: Int>: Specification {
   struct State: BitwiseCopyable {
     /// No two nodes have the same rank, and no action changes a rank.
     var rank: Node.Map<Rank>
-    /// The ranks that are on their way to each node.
+    /// The ranks that are in flight to each node.
     var pending = Node.Map<Subset<Rank>>([])
     var leaders = Node.Set()
   }

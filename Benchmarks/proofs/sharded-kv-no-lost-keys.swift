@@ -1,6 +1,6 @@
 import DistCheck
 
-/// A key-value store whose nodes hand keys to each other. While no message is on its way, every key has an owner.
+/// A key-value store whose nodes hand keys to each other. While no message is in flight, every key has an owner.
 ///
 /// The benchmark `sharded_kv_no_lost_keys` of mypyvy, as used by IC3PO (Goel and Sakallah 2021) and endive (Schultz,
 /// Dardik and Tripakis 2022). In the beginning each key has exactly one owner. A message is received at most once.
@@ -20,7 +20,7 @@ struct ShardedStoreWithoutLoss<let nodes: Int, let keys: Int, let values: Int>: 
     var owned: Node.Map<Key.Set>
     /// The values that each node stores for each key.
     var table = Node.Map(Key.Map<Value.Set>([]))
-    /// The keys and values that are on their way to each node.
+    /// The keys and values that are in flight to each node.
     var transfers = Node.Map(Key.Map<Value.Set>([]))
   }
 

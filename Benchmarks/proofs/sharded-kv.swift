@@ -20,7 +20,7 @@ struct ShardedStore<let nodes: Int, let keys: Int, let values: Int>: Specificati
     var owned: Node.Map<Key.Set>
     /// The values that each node stores for each key.
     var table = Node.Map(Key.Map<Value.Set>([]))
-    /// The keys and values that are on their way to each node.
+    /// The keys and values that are in flight to each node.
     var transfers = Node.Map(Key.Map<Value.Set>([]))
   }
 

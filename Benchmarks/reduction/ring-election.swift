@@ -14,7 +14,7 @@ struct RingElection<let nodes: Int>: Specification {
     var maximum: Node.Map<Number>
     /// The number of the active node behind it.
     var neighbour = Node.Map<Number?>(nil)
-    /// What is on its way to a node.
+    /// What is in flight to a node.
     var link = Node.Map<Queue<4, Message>>(Queue())
     var leaders: Bounded<0, nodes> = 0
   }

@@ -100,7 +100,7 @@ extension RaftProtocol {
     // A smaller version of "timeouts stop competing", for mutation testing.
     Model("timeouts stop competing, no entries", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 2)).nightly()
 
-    // These models combine two entries with each of the other bounds. The `.unordered` transport loses no messages.
+    // These start before any election, and pair two entries with each of the other bounds. `.unordered` is lossless.
     Model("two entries, three terms", Raft<3>(maxTerm: 3, maxEntries: 2, transport: .unordered)).symmetric()
     Model("two entries, a restart", Raft<3>(maxEntries: 2, maxRestarts: 1, transport: .unordered)).symmetric()
     Model("two entries, reordered in one term", Raft<3>(maxTerm: 1, maxEntries: 2, maxMessages: 2)).symmetric()

@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckRuntime
 import TestSupport
 
-/// Data on disk is read back unchanged or refused, and unrelated files are never touched.
+/// Reading a file either returns exactly what was written or fails. Unrelated files are never touched.
 @Suite(.timed) struct WordFileTests {
   private let folder: URL
 

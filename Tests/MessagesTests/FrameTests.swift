@@ -74,7 +74,7 @@ import Testing
     #expect(readCheck.checkpoint?.notes == ["a\nb", ""] && readCheck.witnesses == ["w"])
   }
 
-  /// The reader rejects an extra, missing or changed byte, a repeated frame, and a frame with another key.
+  /// The reader rejects an extra, missing or changed byte, a repeated frame, and a frame sealed with the wrong key.
   @Test func foreignBytes() throws {
     let good = try frame(.done)
     var bad: [[UInt8]] = [

@@ -57,7 +57,7 @@ import Testing
       Self.counters.name, "--model", model, "--no-self-check", environment: Workspace.optimized)
   }
 
-  /// If two nodes fail at the rates 1 and 2, the expected time to the first failure is 1/3.
+  /// The two nodes have failure rates of 1 and 2, so the expected time to the first failure is 1/3.
   @Test func aRateForAParameterAllocatesNothing() async throws {
     let outcome = try await check(model: "pair")
     #expect(outcome.code == 0 && !outcome.output.contains("allocates"), "\(outcome)")

@@ -111,7 +111,7 @@ import Testing
       if report["verdict"] as? String == "empty" { continue }
       let models = (report["models"] as! [[String: Any]]).map { ($0["name"] as! String, $0["verdict"] as! String) }
       let found = Dictionary(uniqueKeysWithValues: models)
-      // No operation of this history succeeds. Knossos calls that linearizable, but there is nothing to check.
+      // No operation in this history succeeds. Knossos reports it as linearizable, but there is nothing to check.
       if row[0].hasSuffix("mongodb-v0-ack-rollback-11.edn") {
         #expect(found["linearizable"] == "inconclusive")
         continue

@@ -149,7 +149,7 @@ extension Programs {
       design.budget = random.weighted([(4, .unlimited), (2, .total(random.int(0...3))), (3, .kinds(allowed))])
       if design.goal == .secondReply { design.budget = .total(random.int(1...2)) }
 
-      // A view prevents late requests from being dropped, and so does a limit on the faults that can affect them.
+      // The search cannot drop late requests if the model has a view, or limits the faults that can affect them.
       guard design.goal == .lateRead else { return }
       design.features.remove(.view)
       design.budget = .kinds(allowed.filter { $0.key == .crash || $0.key == .delay || $0.value == .max })

@@ -40,7 +40,7 @@ extension Programs {
       return traceDifference(model, result)
     }
 
-    /// Whether a model is violated, and the length of a shortest counterexample unless that is a lasso.
+    /// Whether the model's property is violated and, if so, the length of a shortest counterexample (nil for a lasso).
     func expectation(_ model: Model) -> (isViolated: Bool, length: Int?) {
       let nodes = graph.states.indices
       var length: Int?
