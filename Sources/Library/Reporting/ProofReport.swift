@@ -177,8 +177,9 @@ extension ProofReport {
       let group = open.filter { ($0.shownSteps ?? 0) == shown }
       let names = group.map { "\"\($0.name)\"" }.joined(separator: ", ")
       if shown == 0 { return "no step has been checked yet for \(names)" }
-      return "\(grouped(shown)) of \(grouped(steps)) steps were shown to keep \(names) true"
-        + (group.count > 1 ? " together" : "")
+
+      let claim = group.count > 1 ? "the conjunction of \(names)" : names
+      return "\(grouped(shown)) of \(grouped(steps)) steps have been shown to preserve \(claim)"
     }
   }
 
