@@ -25,7 +25,8 @@ struct CRDTCounter<let nodes: Int>: Specification {
   var keepsGreater = true
   /// Whether convergence is checked only for behaviours in which increments eventually stop.
   var assumesEnd = true
-  /// Whether values are compared with the specification. That needs a history, so increments are bounded.
+  /// Whether to check that each replica's value is the one that its delivered updates should give. This needs a history
+  /// of the updates, so the number of increments is bounded.
   var checksValue = false
   var maxIncrements = 4
 

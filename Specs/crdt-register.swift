@@ -23,7 +23,8 @@ struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: St
   var clock = Clock.logical
   /// Whether the identity of the replica breaks the tie between two writes with the same time.
   var breaksTies = true
-  /// Whether the value is compared with the specification. This needs a history, which adds states.
+  /// Whether to check that each replica's value is the one that its delivered updates should give. This needs a history
+  /// of the updates, which adds states.
   var checksValue = true
 
   typealias Time = Bounded<0, maxTime>

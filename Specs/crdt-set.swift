@@ -16,7 +16,8 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
   var collects = false
   /// Whether replicas keep a tombstone for as long as any replica has the add.
   var waits = true
-  /// Whether the value is compared with the specification. This needs a history, which adds states.
+  /// Whether to check that each replica's value is the one that its delivered updates should give. This needs a history
+  /// of the updates, which adds states.
   var checksValue = true
 
   typealias Element = SetElement

@@ -75,7 +75,8 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
 struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification {
   /// Whether counts are added when states are merged. Otherwise the greater one is taken.
   var mergesByAddition = false
-  /// Whether the value is compared with the specification. This needs a history, which adds states.
+  /// Whether to check that each replica's value is the one that its delivered updates should give. This needs a history
+  /// of the updates, which adds states.
   var checksValue = true
 
   typealias Count = Bounded<0, updates>

@@ -57,8 +57,8 @@ struct RuledNodes: Specification {
   var rules: Rules
   /// The fairness of each rule, followed by the fairness of receiving.
   var fairness: [Fairness] = []
-  /// A formula that replaces the other properties. Its atoms say whether some node is busy, done, a member, the leader
-  /// or asked, whether the leader changes, and whether one more node becomes busy.
+  /// A formula that replaces the other properties. Its atoms say whether some node is busy, is done, is a member, is
+  /// the leader or has been asked. Two more say whether the leader changes, and whether another node becomes busy.
   var temporal: LTL?
 
   init(rules: Rules) { self.rules = rules }

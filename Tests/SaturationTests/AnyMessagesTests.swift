@@ -244,7 +244,7 @@ private struct Scratch: Specification {
     let result = checker.check()
     // By Burnside's lemma, the 9³ cores (states without their messages) fall into (729 + 3 · 9 + 2 · 9) / 6 orbits.
     #expect(result.holds && result.facts.coreCount == 129, "\(result)")
-    // Messages from the untrusted peer have no effect, so few cores need a second state.
+    // Messages from the untrusted peer have no effect, so most cores are stored with only one set of messages.
     #expect(result.distinctStates < 2 * 129)
   }
 
