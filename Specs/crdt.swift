@@ -14,6 +14,8 @@ import DistCheck
 /// and any number of times. We check these laws for all states that the replicas can hold simultaneously.
 ///
 /// The file starts with two counters. ``StateBased`` then defines the gossip, laws and assumptions common to all types.
+/// Their state is `Replicas`, from Companions/crdt-replicas.swift. It holds each replica's `payload`, the updates that
+/// have been `delivered` to it, and a `history` of all updates.
 ///
 /// Specification 6: a counter that can only be incremented. Each replica counts its own increments.
 struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification {

@@ -88,7 +88,14 @@ struct SelfishMining: Specification {
       s.others = 0
       let isOwn = s.chance.flip(pool)
       if s.isTie {
-        (s.own, s.others) = isOwn ? (2, 0) : s.chance.flip(ties) ? (1, 1) : (0, 2)
+        if isOwn {
+          s.own = 2
+        } else if s.chance.flip(ties) {
+          s.own = 1
+          s.others = 1
+        } else {
+          s.others = 2
+        }
         s.isTie = false
       } else if isOwn {
         if s.lead < longestLead { s.lead += 1 } else { s.own = 1 }
