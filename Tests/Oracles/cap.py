@@ -2,7 +2,7 @@
 """Counts the states of ReplicatedRegister in cap.swift, without distcheck: python3 cap.py
 
 This is the centralised algorithm of Gilbert and Lynch, in the models that are linearizable. There a node never answers
-alone, so time-outs are only watched: one that comes is an error.
+alone, so the search only watches for timeouts, and treats any as an error.
 """
 
 from collections.abc import Iterator
@@ -86,7 +86,7 @@ def successors(w: World, *, partitions: bool, clocks: bool) -> Iterator[World]:
         yield replace(w, partitioned=False)
     if clocks and all(age < MAX_DELAY for _, age in w.messages):
         waited = tuple(ticks + bool(operation) for ticks, operation in zip(w.waited, w.pending, strict=True))
-        assert max(waited) <= 2 * MAX_DELAY, "a time-out without a loss"
+        assert max(waited) <= 2 * MAX_DELAY, "a timeout without a loss"
         yield replace(w, waited=waited, messages=frozenset((message, age + 1) for message, age in w.messages))
 
 

@@ -6,7 +6,7 @@ MESSAGES, OUTSTANDING, COPIES = 4, 2, 3
 
 
 def successors(window, fifo):
-    """The messages that were sent, acknowledged and processed, the copies on their way, and the receiver's window."""
+    """The messages that were sent, acknowledged and processed, the copies in flight, and the receiver's window."""
 
     def all_steps(state):
         sent, acknowledged, copies, remembered, processed = state

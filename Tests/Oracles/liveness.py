@@ -5,13 +5,13 @@
 
 Python 3.9, no packages. Every system is a function that generates labelled successors, written from the paper or the
 TLA+ module and not from the specification; the whole graph is in memory. A behaviour changes the state at each step,
-or stays for ever where it is. It is fair if no condition is passed over:
+or stays forever where it is. It is fair if no condition is passed over:
 
 - weak: from some point on an instance is enabled without a break, and none is taken;
 - strong: an instance is enabled again and again, and from some point on none is taken.
 
 An instance that would change nothing is not enabled; one that leads out of the state constraint is, but is not taken.
-A property is violated if a fair behaviour stays for ever where what was promised is false: in a strongly connected
+A property is violated if a fair behaviour stays forever where what was promised is false: in a strongly connected
 part of the graph that satisfies every weak condition, and every strong one, if need be after the states in which it is
 enabled are taken out (Streett, 1982).
 """
@@ -100,7 +100,7 @@ class Graph:
         return any(v != u and concerns(label) for label, v in self.steps[u])
 
     def has_fair_behaviour(self, region, fairness):
-        """Whether some behaviour can stay in a region for ever. Fairness: triples of a name, a strength and a predicate
+        """Whether some behaviour can stay in a region forever. Fairness: triples of a name, a strength and a predicate
         of labels."""
         for component in self.components(region):
             unfair = False

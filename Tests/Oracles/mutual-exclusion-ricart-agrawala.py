@@ -41,7 +41,7 @@ def successors(last):
     def checked(state):
         assert sum(len(node) > 1 and node[2] for node in state[0]) <= 1, "two nodes are inside"
         steps = list(all_steps(state))
-        assert steps or all(len(node) == 1 for node in state[0]), "somebody waits for ever"
+        assert steps or all(len(node) == 1 for node in state[0]), "somebody waits forever"
         return steps
 
     return checked

@@ -6,7 +6,7 @@ STEPS = 3
 
 
 def successors(locks):
-    """A saga is its phase, the steps in its log, the requests on their way, and who refused it."""
+    """A saga is its phase, the steps in its log, the requests in flight, and who refused it."""
 
     def all_steps(state):
         sagas, bookings = state
