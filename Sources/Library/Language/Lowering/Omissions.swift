@@ -113,7 +113,7 @@ struct Omissions {
   private mutating func addCrashes() {
     add(roles { !$0.canCrash }, [.crash], remedy: "crashes:") { "crashes of \($0)" }
     add(services { $0.answering.isEmpty && $0.store == nil }, [.crash], remedy: "a Role instead of Serve") {
-      "crashes of the server of \($0)"
+      "crashes of the process that serves \($0)"
     }
 
     add(roles { $0.declaration.crashes == .anywhere }, [.crash], remedy: "crashes: .restarting") { "restarts of \($0)" }
