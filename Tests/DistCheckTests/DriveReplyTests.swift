@@ -70,9 +70,13 @@ private struct TableDriver: Driver {
 
 /// Tests how `drive` interprets each field of a reply.
 @Suite(.timed) struct DriveReplyTests {
+  /// The maximum number of steps in each of the four walks.
+  private var depth: Int { Scale.size(small: 25, ci: 100) }
+
   private func run(thin: Bool, replay: String? = nil, _ change: @escaping ([Int]) -> Driver.Reply) throws -> DriveReport
   {
     var options = DriveOptions(walks: 4)
+    options.depth = depth
     options.replay = replay
     return try drive(Table(isThin: thin), TableDriver(isThin: thin, change: change), options)
   }
@@ -137,7 +141,7 @@ private struct TableDriver: Driver {
     #expect(try run(thin: true) { Set($0).count == 2 ? ["steps": Int?.none as Any] : [:] }.agrees)
     #expect(try run(thin: true) { $0.count == 1 ? ["steps": [Int]()] : [:] }.finding?.kind == .deadlock)
     #expect(try run(thin: true) { $0.count == 3 ? ["state": ["queued": $0]] : [:] }.finding?.kind == .overflow)
-    #expect(try run(thin: true) { _ in [:] }.steps == 400)
+    #expect(try run(thin: true) { _ in [:] }.steps == 4 * depth)
   }
 
   @Test func aReplayHasToTakeItsSteps() throws {

@@ -54,7 +54,7 @@ import TestSupport
     var network = Net(transport)
     var reference = Reference(transport: transport)
     var seen: [[String]: [UInt8]] = [:]
-    for _ in 0..<2000 {
+    for _ in 0..<Scale.size(small: 600, ci: 2000) {
       let from = Int.random(in: 0...2, using: &generator)
       let to = Int.random(in: 0...2, using: &generator)
       let body = Bool.random(using: &generator) ? Body.stop : .ping(UInt8.random(in: 0...1, using: &generator))

@@ -16,7 +16,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [1, 2, 3])
+  @Test(arguments: Scale.isSmall ? [2] : [1, 2, 3])
   func graphsAreCounted(threads: Int) throws {
     func states(_ model: Model) throws -> Int {
       var checker = Checker(try withValueCache(limit: threads) { try model.lowered() })
@@ -233,7 +233,8 @@ import Testing
 
   @Test func pooledValuesCountAgainstTheMemoryLimit() throws {
     let machine = Machine(Holder(field: Array(0..<2_000))) { Action("count") { s in s.field[0] += 1 } }
-    let result = try check(machine, bounds: Bounds(maxStates: 20_000, memory: 32 << 20))
+    let megabytes = Scale.size(small: 12, ci: 32)
+    let result = try check(machine, bounds: Bounds(maxStates: 20_000, memory: megabytes << 20))
     #expect(result.stopReason == .memory)
   }
 

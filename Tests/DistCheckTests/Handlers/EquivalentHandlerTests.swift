@@ -17,7 +17,7 @@ import Testing
   /// The number of pairs to compare. `DISTCHECK_HANDLER_PAIRS` overrides it.
   private static var pairCount: Int {
     let given = ProcessInfo.processInfo.environment["DISTCHECK_HANDLER_PAIRS"].flatMap { Int($0) }
-    return given ?? min(72 * Scale.factor, 1_000)
+    return given ?? min(Scale.size(small: 18, ci: 72) * Scale.factor, 1_000)
   }
 
   private func search(_ design: HandlerDesign, _ form: HandlerDesign.Form) throws -> CheckResult {
@@ -50,6 +50,17 @@ import Testing
       #expect([.holds, .violated].contains(outcomes[1]), "seed \(seed): \(outcomes[1])")
     }
 
+    if Scale.isSmall {
+      // The small sample cannot cover every feature, but it must contain both verdicts.
+      let seen: Set<Outcome> = Set(counts.values.flatMap { $0.keys })
+      #expect(seen.contains(.holds) && seen.contains(.violated), "\(counts)")
+    } else {
+      expectEveryFeature(in: designs, counts: counts)
+    }
+  }
+
+  /// Checks that the random designs cover every feature, and that each kind has had every possible outcome.
+  private func expectEveryFeature(in designs: [HandlerDesign], counts: [HandlerDesign.Kind: [Outcome: Int]]) {
     let least = max(1, Self.pairCount / 100)
     for kind in HandlerDesign.Kind.allCases {
       for outcome in [.holds, .violated] + (kind == .race ? [Outcome.race] : []) {
@@ -89,7 +100,8 @@ import Testing
       (.atMost(1), true), (.atMost(2), false), ([.crash: .max], true), ([.duplication: 1], true),
       ([.crash: 1, .duplication: 1], false),
     ]
-    for form in [HandlerDesign.Form.oneStep, .effectThenReply, .effectInReply] {
+    let forms: [HandlerDesign.Form] = [.oneStep, .effectThenReply, .effectInReply]
+    for form in Scale.first(small: 1, ci: 3, of: forms) {
       for (budget, holds) in budgets {
         let result = try check(HandlerSpecification(design: design, form: form).model.faults(budget))
         #expect(result.verdict == (holds ? .holds : .violated), "\(form), \(budget)")

@@ -89,7 +89,9 @@ import Testing
     #expect(try reduced.distinctStates < search(Directory(), drops: false).distinctStates)
   }
 
-  @Test(arguments: [(Directory.Misbehaviour.loops, 14), (.loops, 0), (.traps, 14), (.isSlow, 14)])
+  static let misbehaviours: [(Directory.Misbehaviour, Int)] = [(.loops, 14), (.loops, 0), (.traps, 14), (.isSlow, 14)]
+
+  @Test(arguments: Scale.every(small: 2, of: misbehaviours))
   func theSearchKeepsTheRequestsOfAHandlerThatMisbehaves(misbehaviour: Directory.Misbehaviour, delay: Int) throws {
     let directory = Directory(misbehaviour: misbehaviour, delay: delay)
     let result = try search(directory, drops: true)

@@ -53,7 +53,8 @@ import Testing
     #expect(try result.distinctStates == search(design, threads: 3).distinctStates)
   }
 
-  @Test(arguments: CallDesign.traps.keys.sorted()) func avoidsTheTrap(name: String) throws {
+  @Test(arguments: Scale.every(small: 3, of: CallDesign.traps.keys.sorted()))
+  func avoidsTheTrap(name: String) throws {
     let notes = [
       "only deep states count messages": "the calls of put were not reduced, because some code inspects its messages",
       "only a covered state is a deadlock": "no covering, because",
@@ -101,7 +102,8 @@ import Testing
     #expect(!result.facts.mergedSteps.contains("step 0 (choice)"))
   }
 
-  @Test(arguments: Awakening.allCases) func servesOnlyHarmlessRequestsEarly(_ awakening: Awakening) throws {
+  @Test(arguments: Scale.every(small: 2, of: Awakening.allCases))
+  func servesOnlyHarmlessRequestsEarly(_ awakening: Awakening) throws {
     var options = SearchOptions(threads: 1)
     options.mergesCalls = true
     options.coversStates = true
@@ -136,10 +138,10 @@ import Testing
   }
 
   @Test(arguments: ["(choice)", "(late request)"]) func randomProgramsAgree(using rule: String) throws {
-    let wanted = 3 * Scale.factor
+    let wanted = Scale.size(small: 1, ci: 3) * Scale.factor
     var uses = 0
 
-    for seed in 0..<6 * wanted where uses < wanted {
+    for seed in 0..<18 * Scale.factor where uses < wanted {
       let design: CallDesign = rule == "(choice)" ? .choosing(seed: seed) : .abandoningReads(seed: seed)
       let comparison = try CallComparison(design, mostStates: 600)
       #expect(comparison.differences == [], "seed \(seed)")
@@ -151,15 +153,17 @@ import Testing
 
   @Test func randomProgramsAgree() throws {
     let count = 12 * Scale.factor
+    let least = Scale.size(small: 2, ci: count / 3)
     var smaller = 0
 
-    for seed in 0..<count {
+    // A plain `swift test` tries seeds only until enough programs have been reduced.
+    for seed in 0..<count where !Scale.isSmall || smaller < least {
       let comparison = try CallComparison(CallDesign(seed: seed), mostStates: 600)
       #expect(comparison.differences == [], "seed \(seed)")
       guard let plain = comparison.plain, let reduced = comparison.reduced else { continue }
       if reduced.facts.hasReducedCalls && reduced.distinctStates < plain.distinctStates { smaller += 1 }
     }
 
-    #expect(3 * smaller >= count, "only \(smaller) of \(count) programs were reduced")
+    #expect(smaller >= least, "only \(smaller) of \(count) programs were reduced")
   }
 }
