@@ -63,9 +63,17 @@ package struct ExecutableSymbols {
   }
 
   private mutating func add(nameAt name: Int, _ address: Int, _ distance: UInt64) {
-    guard address > 0, name < file.count, let end = file[name...].firstIndex(of: 0), end > name else { return }
-    guard !isMappingSymbol(name..<end) else { return }
-    all.append((String(decoding: file[name..<end], as: UTF8.self), UInt64(address) &+ distance))
+    guard address > 0, name >= 0, name < file.count else { return }
+
+    // There can be over 100,000 symbols, and a debug build would take seconds to scan their names in Swift.
+    let text: String? = file.withUnsafeBytes { bytes in
+      let start = bytes.baseAddress! + name
+      guard let end = memchr(start, 0, bytes.count - name) else { return nil }
+      let length = UnsafeRawPointer(end) - start
+      guard length > 0, !isMappingSymbol(name..<name + length) else { return nil }
+      return String(cString: start.assumingMemoryBound(to: CChar.self))
+    }
+    if let text { all.append((text, UInt64(address) &+ distance)) }
   }
 
   /// On arm64, `$x` and `$d` mark where code and data begin, optionally with a suffix after a dot. They share their
@@ -79,7 +87,11 @@ package struct ExecutableSymbols {
 
   /// A little-endian number, or 0 if it is beyond the end of the file.
   private func number(_ offset: Int, _ size: Int) -> Int {
+    assert(size <= MemoryLayout<Int>.size)
     guard offset >= 0, offset + size <= file.count else { return 0 }
-    return (0..<size).reduce(0) { $0 | Int(file[offset + $1]) << (8 * $1) }
+
+    var number = 0
+    file.withUnsafeBytes { _ = memcpy(&number, $0.baseAddress! + offset, size) }
+    return Int(littleEndian: number)
   }
 }
