@@ -6,6 +6,9 @@ import Testing
 @testable import DistCheckCommandLine
 
 /// Tests the command lines that are refused before any file is read.
+///
+/// In a debug build, the parser validates all options on every call, which is slow. So a plain `swift test` tries only
+/// some lines of the long lists, and CI tries them all.
 @Suite(.timed) struct OptionTests {
   private func refusal(of line: String) throws -> String { try refusal(of: line) { try Command.parsed($0) } }
 
@@ -23,7 +26,7 @@ import Testing
     return refusal.message
   }
 
-  @Test(arguments: [
+  private static let refusedLines: [(String, String)] = [
     ("", "Missing expected argument '<paths> ...'"),
     ("check", "Missing expected argument '<paths> ...'"),
     ("--bogus a.swift", "Unknown option '--bogus'"),
@@ -74,12 +77,14 @@ import Testing
     ("outcomes a.swift --model a --model b", "--model: can be given only once"),
     ("a.swift --json --json", "--json: can be given only once"),
     ("a.swift --max-states 5 --max-depth 5 --max-states 6", "--max-states: can be given only once"),
-  ])
+  ]
+
+  @Test(arguments: Scale.every(small: 4, of: refusedLines))
   func refused(line: String, message: String) throws {
     #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
   }
 
-  @Test(arguments: [
+  private static let linesRefusedByACommand: [(String, String)] = [
     ("a.swift --no-self-check --self-check", "--self-check and --no-self-check cannot be used together"),
     ("a.swift --no-self-check --list", "--list and --no-self-check cannot be used together"),
     ("a.swift --no-self-check --replay x", "--replay and --no-self-check cannot be used together"),
@@ -99,12 +104,14 @@ import Testing
     ("log a.swift --tour --seed 1", "--tour is not random: leave out --seed"),
     ("log a.swift --max-states 5", "--max-states needs --tour"),
     ("simulate", "Missing expected argument '<path>'"),
-  ])
+  ]
+
+  @Test(arguments: Scale.every(small: 4, of: linesRefusedByACommand))
   func refusedByACommand(line: String, message: String) throws {
     #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
   }
 
-  @Test(arguments: [
+  private static let refusedSimulations: [(String, String)] = [
     ("--walks 0", "--walks 0: must be at least 1"),
     ("--depth 0", "--depth 0: must be at least 1"),
     ("--depth 100001", "--depth 100001: must be at most 100,000"),
@@ -122,7 +129,9 @@ import Testing
     ("--strategy pct --change-points 1001", "--change-points 1001: must be at most 1,000"),
     ("--json --statistics", "--json already includes the statistics: leave out --statistics"),
     ("--json --full", "--json already includes whole states: leave out --full"),
-  ])
+  ]
+
+  @Test(arguments: Scale.every(small: 4, of: refusedSimulations))
   func refusedSimulation(options: String, message: String) throws {
     let found = try refusal(of: "a.swift \(options)") { try SimulateCommand.parse($0) }
     #expect(found == "\(message) (see distcheck --help)")
@@ -133,7 +142,7 @@ import Testing
     #expect(message.contains("The value 'luck' is invalid for '--strategy <strategy>'"))
   }
 
-  @Test(arguments: ["much", "16", "0M", "-1G", "15M", "9999999T", "1.5", "M"])
+  @Test(arguments: Scale.every(small: 4, of: ["much", "16", "0M", "-1G", "15M", "9999999T", "1.5", "M"]))
   func refusedMemory(size: String) throws {
     let message = try refusalOfCheck("--memory=\(size)")
     #expect(message == "--memory \(size): write an amount such as 512M or 4G, at least 16M (see distcheck --help)")
@@ -163,9 +172,7 @@ import Testing
     }
   }
 
-  /// Each option is passed to the search plan, and the error message names the option as the user wrote it.
-  /// `SearchPlanTests` covers the rules for conflicts.
-  @Test(arguments: [
+  private static let conflicts: [(String, String)] = [
     ("--lossy bits=32 --storage full", "--lossy and --storage full"),
     ("--lossy bits=32 --checkpoint c", "--lossy and --checkpoint"),
     ("--lossy bits=32 --spill c", "--lossy and --spill"),
@@ -181,7 +188,11 @@ import Testing
     ("--reduce --spill c", "--spill and --reduce"),
     ("--reduce --explain", "--reduce and --explain"),
     ("--tables always --sieve always", "--sieve always and --tables always"),
-  ])
+  ]
+
+  /// Each option is passed to the search plan, and the error message names the option as the user wrote it.
+  /// `SearchPlanTests` covers the rules for conflicts.
+  @Test(arguments: Scale.every(small: 4, of: conflicts))
   func conflictingFeatures(options: String, names: String) throws {
     #expect(try refusalOfCheck(options).hasPrefix("\(names) cannot be used together: "))
   }

@@ -34,7 +34,8 @@ import Testing
     let stored = StoredSpecification.program
     // The interpreter's counts include the states with late requests.
     let options = ["--keep-late-requests", "--threads", "1"]
-    let reports = try await compare(stored.readDescription(), of: stored.sourceFile, options)
+    let models = Scale.every(small: 5, of: try stored.readDescription())
+    let reports = try await compare(models, of: stored.sourceFile, options)
     #expect(!reports.isEmpty)
   }
 
