@@ -36,7 +36,7 @@ import Testing
   @Test func everyPlace() throws {
     // Tries the positions near block boundaries first.
     let leaves = (1...640).filter { ($0 + 1) % 64 < 4 } + (1...640).filter { ($0 + 1) % 64 >= 4 }
-    for leaf in Scale.first(small: 6, ci: 40, of: leaves) {
+    for leaf in Scale.every(small: 3, of: Scale.first(small: 6, ci: 40, of: leaves)) {
       let deadlock = try result(system(deadlock: leaf))
       #expect(deadlock.properties.last?.trace?.steps.last?.state == .integer(leaf), "deadlock at \(leaf)")
       let invariant = try result(system { Always("not there") { s in s.value != leaf } })

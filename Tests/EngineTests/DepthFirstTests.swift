@@ -72,7 +72,7 @@ import TestSupport
 
   @Test func everythingIsFound() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(30, of: 0..<1000) {
+    for seed in Scale.first(small: 10, ci: 30, of: 0..<1000) {
       let sample = Sample(seed: seed)
       let reference = sample.table.explore(goesOn: true)
       let first = sample.table.explore()
@@ -123,15 +123,17 @@ import TestSupport
       }
     }
 
-    #expect(
-      verdicts[.holds, default: 0] > Scale.share(of: 300) && verdicts[.violated, default: 0] > Scale.share(of: 300),
-      "\(verdicts)")
+    if !Scale.isSmall {
+      #expect(
+        verdicts[.holds, default: 0] > Scale.share(of: 300) && verdicts[.violated, default: 0] > Scale.share(of: 300),
+        "\(verdicts)")
+    }
   }
 
   /// A bounded search finds every violation within its depth bound, and claims nothing beyond it.
   @Test func everythingWithinTheBound() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(30, of: 0..<1000) {
+    for seed in Scale.first(small: 8, ci: 30, of: 0..<1000) {
       let sample = Sample(seed: seed)
       for bound in [1, 2, 3, 5, 9] {
         let reference = sample.table.explore(mostDepth: bound, goesOn: true)
@@ -169,14 +171,17 @@ import TestSupport
       }
     }
 
-    #expect(
-      verdicts[.holds, default: 0] > Scale.share(of: 300) && verdicts[.inconclusive, default: 0] > Scale.share(of: 300),
-      "\(verdicts)")
+    if !Scale.isSmall {
+      #expect(
+        verdicts[.holds, default: 0] > Scale.share(of: 300)
+          && verdicts[.inconclusive, default: 0] > Scale.share(of: 300),
+        "\(verdicts)")
+    }
   }
 
   /// Under the same bound, breadth-first search finds the same verdict and the same states.
   @Test func agreesWithBreadthFirst() {
-    for seed in Scale.first(15, of: 0..<300) {
+    for seed in Scale.first(small: 6, ci: 15, of: 0..<300) {
       let sample = Sample(seed: seed)
       for bound in [2, 4, 7] {
         let results = [Strategy.breadthFirst, .depthFirst, .iterativeDeepening].map {

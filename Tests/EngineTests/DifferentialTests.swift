@@ -13,7 +13,7 @@ import TestSupport
     defer { ce_work_portably(false) }
     var packedWords: Set<Int> = []
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(small: 6, ci: 30, of: 0..<1200) {
+    for seed in Scale.first(small: 3, ci: 30, of: 0..<1200) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(
         count: Int.random(in: 1...120, using: &generator), fieldCount: Int.random(in: 1...5, using: &generator),

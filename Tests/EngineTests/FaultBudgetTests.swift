@@ -96,7 +96,7 @@ import Testing
 
   @Test func randomSystems() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(40, of: 0..<800) {
+    for seed in Scale.first(small: 12, ci: 40, of: 0..<800) {
       let random = Case(seed: seed)
       var generator = SplitMix64(seed: seed)
       let limits = (0..<2).map { _ in [0, 1, 2, 3, Int.max].randomElement(using: &generator)! }
@@ -131,9 +131,13 @@ import Testing
       }
     }
 
-    #expect(
-      verdicts[.holds, default: 0] > Scale.share(of: 200) && verdicts[.violated, default: 0] > Scale.share(of: 200),
-      "\(verdicts)")
+    if Scale.isSmall {
+      #expect(!verdicts.isEmpty)
+    } else {
+      #expect(
+        verdicts[.holds, default: 0] > Scale.share(of: 200) && verdicts[.violated, default: 0] > Scale.share(of: 200),
+        "\(verdicts)")
+    }
   }
 
   /// Compares the minimal fault counts that cause a violation with a search under every budget.
@@ -167,7 +171,7 @@ import Testing
   @Test(arguments: ["a=1", "b=any", "a=any,b=1", "none", "1"])
   func fewestFaultsClaimNoMore(text: String) throws {
     let budget = try #require(FaultBudget(text))
-    for seed in Scale.first(20, of: 0..<300) {
+    for seed in Scale.first(small: 6, ci: 20, of: 0..<300) {
       var system = Case(seed: 5_000 + seed).system
       system.properties.removeAll { if case .sometimes = $0.predicate { true } else { false } }
       let result = Checker(system).checkWithFewestFaults(limit: 2, within: budget)

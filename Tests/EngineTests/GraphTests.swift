@@ -194,7 +194,7 @@ import TestSupport
   }
 
   @Test func sameResultEachTime() throws {
-    for seed in Scale.first(30, of: 0..<100) {
+    for seed in Scale.first(small: 8, ci: 30, of: 0..<100) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 200, fieldCount: 4, using: &generator)
       let table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 2, 4], using: &generator)

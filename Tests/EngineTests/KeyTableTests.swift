@@ -83,7 +83,7 @@ import Testing
   }
 
   /// Overfills adjacent cache lines with hashes that are close to their boundary and have the longest remainders.
-  @Test(arguments: [21, 22, 30, 36]) func crowdedLines(bits: Int) throws {
+  @Test(arguments: Scale.first(small: 3, ci: 4, of: [21, 22, 30, 36])) func crowdedLines(bits: Int) throws {
     let permutation = KeyPermutation(bits: bits)
     let least = QuotientSlots.leastSlots(hashBits: bits)
     for slots in [least, least + 16, 3 * least] {
@@ -110,8 +110,9 @@ import Testing
   /// When several workers insert the same key, exactly one is told that it is new.
   @Test(arguments: [1, 8]) func races(attempts: Int) throws {
     let pool = WorkerPool(count: 4)
+    let slots = Scale.size(small: 1 << 13, ci: 1 << 15)
     for _ in Scale.first(2, of: 0..<30) {
-      let table = try table(KeyTable.Size(keyBits: 24, slots: 1 << 15), attempts: attempts)
+      let table = try table(KeyTable.Size(keyBits: 24, slots: slots), attempts: attempts)
       defer { table.release() }
       let keys = 0..<UInt64(table.size.capacity)
       var wins = [0, 0, 0, 0]

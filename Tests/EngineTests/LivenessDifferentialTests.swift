@@ -130,7 +130,7 @@ import TestSupport
 
   /// - Parameter smallCount: How many of the seeds a plain `swift test` tries.
   private func compare<State: Numbered>(
-    _ type: State.Type, seeds: Range<Int>, smallCount: Int = 5, hasOneWayBits: Bool = false
+    _ type: State.Type, seeds: Range<Int>, smallCount: Int = 2, hasOneWayBits: Bool = false
   ) throws {
     let layout = try Layout.of(State.self)
     let values = (0..<State.count).map { number in
@@ -281,7 +281,7 @@ import TestSupport
   }
 
   // The ranges begin shortly before seeds that detect the seeded bugs of Tests/Scripts/Mutation/seed-engine-faults.
-  @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 25..<625, smallCount: 20) }
+  @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 25..<625, smallCount: 6) }
   @Test func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
   @Test func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
   @Test func systemsWithOneWayBits() throws {

@@ -37,7 +37,7 @@ import Testing
 
   @Test func tables() throws {
     var outcomes: [Bool?] = []
-    for seed in Scale.first(small: 8, ci: 30, of: 0..<2000) {
+    for seed in Scale.first(small: 4, ci: 30, of: 0..<2000) {
       var generator = SplitMix64(seed: seed)
       let table = LivenessDifferentialTests().table(
         Narrow.self, states: Int.random(in: 1...9, using: &generator), using: &generator)

@@ -40,7 +40,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Scale.first(24, of: 0..<1500)) func agreesWithTheNaiveSearch(seed: Int) throws {
+  @Test(arguments: Scale.first(small: 8, ci: 24, of: 0..<1500)) func agreesWithTheNaiveSearch(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: 2...200, using: &generator)
     if seed % 4 == 0 { sample.makeWhole() }
@@ -54,25 +54,27 @@ import Testing
   /// The system has more levels than a depth label can distinguish, with a violation at the end.
   @Test(arguments: Scale.first(1, of: 0..<40)) func deepLevels(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
-    var sample = Sample(states: 600...700, fields: 3...8, using: &generator)
+    // A plain `swift test` reaches the depth with half the states, because no step skips a state.
+    let longestStep = Scale.size(small: 1, ci: 2)
+    var sample = Sample(states: Scale.isSmall ? 280...300 : 600...700, fields: 3...8, using: &generator)
     sample.makeWhole()
     let count = sample.table.stateCount
     for state in 0..<count {
       sample.table.actions[0][state] = sample.table.actions[0][state].map {
-        $0.map { $0 < state ? $0 : min(state + 2, count - 1) }
+        $0.map { $0 < state ? $0 : min(state + longestStep, count - 1) }
       }
       sample.table.actions[1][state][1] = nil
     }
     sample.table.initial = [0]
     sample.table.broken = [[count - 1]]
-    let ranks = Ranks.random(using: &generator)
+    let ranks = Scale.isSmall ? Ranks(2, batch: 3, credits: 2) : Ranks.random(using: &generator)
     let result = try ranks.check(sample.system)
     #expect(result.depth > 2 * DepthLabel.exact && result.verdict == .violated)
     expectSame(result, sample.onOneMachine, "seed \(seed), \(ranks.label)")
   }
 
   /// Combines symmetry reduction with a fault budget.
-  @Test(arguments: Scale.first(4, of: 0..<200)) func symmetry(seed: Int) throws {
+  @Test(arguments: Scale.first(small: 2, ci: 4, of: 0..<200)) func symmetry(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = RuledNodes(rules: .random(using: &generator))
     func system() throws -> TransitionSystem {
@@ -123,7 +125,7 @@ import Testing
 
   /// Each rank independently reshapes its trees, switches to uncompressed states, runs out of node
   /// numbers, or spills to disk.
-  @Test(arguments: Scale.first(small: 2, ci: 4, of: 0..<48)) func storesThatChange(seed: Int) throws {
+  @Test(arguments: Scale.first(small: 1, ci: 4, of: 0..<48)) func storesThatChange(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: Scale.isSmall ? 800...1000 : 5000...6000, fields: 6...8, using: &generator)
     sample.makeWhole()
@@ -184,7 +186,7 @@ import Testing
   }
 
   /// Each run uses a different number of ranks. It stops between levels, or times out within a level.
-  @Test(arguments: Scale.first(3, of: 0..<200)) func resumesOnAnyNumberOfRanks(seed: Int) throws {
+  @Test(arguments: Scale.first(small: 1, ci: 3, of: 0..<200)) func resumesOnAnyNumberOfRanks(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: 100...300, using: &generator)
     if seed % 3 != 2 { sample.makeWhole() }

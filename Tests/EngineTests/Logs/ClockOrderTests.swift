@@ -29,7 +29,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Scale.first(30, of: 0..<1000)) func arrowsAreTheDirectCauses(seed: Int) throws {
+  @Test(arguments: Scale.first(small: 12, ci: 30, of: 0..<1000)) func arrowsAreTheDirectCauses(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     var clocks = Array(repeating: [0, 0, 0, 0], count: 4)
     var events = [(node: Int, clock: [Int])]()

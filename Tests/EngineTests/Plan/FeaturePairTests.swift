@@ -39,8 +39,8 @@ import Testing
     #expect(Self.pairs.count { $0.features.contains(feature) } >= 5)
   }
 
-  /// CI runs all pairs. A plain `swift test` takes every seventh.
-  private static let tested: [Pair] = stride(from: 0, to: pairs.count, by: Scale.isSmall ? 7 : 1).map { pairs[$0] }
+  /// CI runs all pairs. A plain `swift test` takes one pair in 21.
+  private static let tested: [Pair] = Scale.every(small: 21, of: pairs)
 
   @Test(arguments: tested) func agreesWithThePlainSearch(pair: Pair) throws {
     let holding = try compare(FeatureRun(features: pair.features), pair, expecting: .holds)
