@@ -39,7 +39,8 @@ extension TableSystem {
 
   @Test(arguments: Scale.first(small: 1, ci: 3, of: 0..<24)) func deepGraphs(seed: Int) {
     var generator = SplitMix64(seed: seed)
-    let encoding = RandomEncoding(count: Scale.size(1200, nightly: 2500), fieldCount: 2 + seed % 5, using: &generator)
+    let stateCount = Scale.size(small: 600, ci: 1200, nightly: 2500)
+    let encoding = RandomEncoding(count: stateCount, fieldCount: 2 + seed % 5, using: &generator)
     let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
     let system = TransitionSystem(table, encoding)
     func check(_ options: SearchOptions, maxDepth: Int? = nil) -> CheckResult {
@@ -51,9 +52,10 @@ extension TableSystem {
     let plain = check(ordinary)
     expectAgreement(plain, table, radices: [[4]], seed: seed) { encoding.layout.value(at: encoding.words[$0]) }
     let ways: [(SearchOptions.Storage, StorageThresholds)] = [
-      (.full, .tiny(3)), (.compact, .tiny(2)), (.compact, StorageThresholds()), (.automatic, .goingOver(at: 900, 40)),
+      (.full, .tiny(3)), (.compact, .tiny(2)), (.compact, StorageThresholds()),
+      (.automatic, .goingOver(at: Scale.size(small: 300, ci: 900), 40)),
     ]
-    for (storage, thresholds) in ways {
+    for (storage, thresholds) in Scale.every(small: 3, of: ways) {
       var options = SearchOptions(threads: Int.random(in: 1...3, using: &generator), storage: storage)
       options.thresholds = thresholds
       options.searchThresholds.narrowLevel = [1, 2, 24].randomElement(using: &generator)!
@@ -70,12 +72,14 @@ extension TableSystem {
   /// With a spill folder, the search keeps copies of deep levels. They are spilled never, occasionally or immediately.
   @Test(arguments: Scale.first(small: 1, ci: 2, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
     var generator = SplitMix64(seed: seed)
-    let encoding = RandomEncoding(count: Scale.size(1200, nightly: 4000), fieldCount: 2 + seed % 5, using: &generator)
+    let stateCount = Scale.size(small: 600, ci: 1200, nightly: 4000)
+    let encoding = RandomEncoding(count: stateCount, fieldCount: 2 + seed % 5, using: &generator)
     let system = TransitionSystem(.deep(stateCount: encoding.words.count, using: &generator), encoding)
     let witnesses = Set(system.properties.map(\.name))
     let plain = Checker(system, options: SearchOptions(threads: 1, storage: .full), wantedWitnesses: witnesses).check()
     let folder = workspace.folder.path
-    for itemShare in [4, 1 << 16, 1 << 20, 1 << 28] {
+    let itemShares: [Int] = [4, 1 << 16, 1 << 20, 1 << 28]
+    for itemShare in Scale.every(small: 2, of: itemShares) {
       let threads = Int.random(in: 1...3, using: &generator)
       var options = SearchOptions(threads: threads, spillFolder: folder)
       options.thresholds = .tiny([1, 3, 16].randomElement(using: &generator)!)

@@ -37,9 +37,8 @@ import Testing
     }
   }
 
-  @Test(arguments: [Part.invariant, .goal, .failure], [1, 2, 3, 12]) func anAsymmetryIsNoticed(part: Part, limit: Int)
-    throws
-  {
+  @Test(arguments: [Part.invariant, .goal, .failure], Scale.first(small: 1, ci: 4, of: [1, 2, 3, 12]))
+  func anAsymmetryIsNoticed(part: Part, limit: Int) throws {
     for node in 0..<3 {
       let system = try Terms(limit: limit, node: node, part: part).lowered()
       let plain = Checker(system).check()
@@ -84,7 +83,7 @@ import Testing
     var properties: Properties<State> { Always("small") { s in s.term[Node(node)] <= limit } }
   }
 
-  @Test(arguments: [false, true], [1, 2, 3])
+  @Test(arguments: [false, true], Scale.first(small: 1, ci: 3, of: [1, 2, 3]))
   func anAsymmetryIsNoticedWithoutAnAsymmetricPredecessor(startsOutside: Bool, limit: Int) throws {
     for node in 0..<3 {
       let system = try Lockstep(limit: limit, node: node, startsOutside: startsOutside).lowered()

@@ -121,7 +121,8 @@ import TestSupport
   /// other can be postponed.
   @Test func longPaths() {
     let cycles: [(Int, Int)] = [(120, 0), (127, 0), (128, 0), (300, 0), (300, 173), (300, 172), (600, 600 - 254)]
-    for (length, back) in Scale.first(small: 3, ci: cycles.count, of: cycles) {
+    let tried: [(Int, Int)] = Scale.isSmall ? [(128, 0)] : cycles
+    for (length, back) in tried {
       let system = counters(length, back: back)
       var reduced = system
       var relation = StepRelation(actions: [.init(first: 0, .instances)], count: 2)

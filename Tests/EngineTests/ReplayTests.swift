@@ -43,6 +43,8 @@ import TestSupport
   /// Long paths and large ordinals take several bytes in the token.
   @Test func longTokens() throws {
     typealias Number = Bounded<0, 60_000>
+    let descent = Scale.size(small: 11, ci: 191)
+    let goal = 59_991 - descent
     let system = try Sketch(Number(0)) {
       Action("Far", for: Number.self) { s, k in
         s == 0 && k.value > 59_990
@@ -55,10 +57,10 @@ import TestSupport
         s -= 1
       }
     } properties: {
-      Always("not 59800") { s in s != 59_800 }
+      Always("not \(goal)") { s in s.value != goal }
     }.lowered()
     let trace = try #require(Checker(system).check().counterexample)
-    #expect(trace.steps.count == 1 + 1 + 191)
+    #expect(trace.steps.count == 1 + 1 + descent)
     #expect(trace.steps[1].title == "Far(59991)")
     let token = try #require(ReplayToken(trace.token.description))
     #expect(try Checker(system).replay(token).trace.steps.map(\.title) == trace.steps.map(\.title))

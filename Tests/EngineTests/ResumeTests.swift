@@ -28,7 +28,7 @@ import TestSupport
 
   /// The search is aborted in a level with many witnesses, before or after it finds the least witness.
   @Test func witnesses() throws {
-    for seed in Scale.first(10, of: 0..<40) {
+    for seed in Scale.first(small: 3, ci: 10, of: 0..<40) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 400, fieldCount: 3, using: &generator)
       var table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 3], using: &generator)
@@ -100,6 +100,8 @@ import TestSupport
   @Test(arguments: Scale.first(1, of: (0..<6).reversed())) func ruledNodes(batch: Int) throws {
     var rounds = 0
     for seed in (batch * 12)..<(batch * 12 + 12) {
+      // A plain `swift test` tries only as many seeds as it needs to resume often enough.
+      if Scale.isSmall && seed >= batch * 12 + 3 && rounds > 20 { break }
       var generator = SplitMix64(seed: seed)
       var specification = RuledNodes(rules: .random(using: &generator))
       if generator.chance(0.7) {

@@ -10,6 +10,8 @@ private struct Maze: Specification {
   typealias Place = Bounded<0, 2999>
   typealias Way = Bounded<0, 3>
 
+  static let lastPlace = Scale.size(small: 799, ci: Place.max.value)
+
   var seed = 0
   var ways = 1
   /// The largest number of places that a step can go back.
@@ -23,7 +25,7 @@ private struct Maze: Specification {
 
   func target(_ place: Int, _ way: Int) -> Int {
     var generator = SplitMix64(seed: seed * 100_000 + place * 10 + way)
-    return min(Place.max.value, max(0, place - back) + Int(generator.next() % UInt64(2 * back + 9)))
+    return min(Self.lastPlace, max(0, place - back) + Int(generator.next() % UInt64(2 * back + 9)))
   }
 
   var actions: Actions<State> {

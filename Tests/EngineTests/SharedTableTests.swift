@@ -79,7 +79,7 @@ private struct Clocks: Specification {
   }
 
   /// The search is aborted repeatedly, and resumes alternately with and without the transition cache.
-  @Test(arguments: [1, 2, 3, 1000]) func aCheckpointHasNoNumbers(rows: Int) throws {
+  @Test(arguments: Scale.every(small: 3, of: [1, 2, 3, 1000])) func aCheckpointHasNoNumbers(rows: Int) throws {
     let workspace = try Workspace()
     let folder = workspace.folder.appending(path: "saved").path
     var checker = try checker(limit: 7, TableThresholds(rows: rows))

@@ -52,7 +52,7 @@ import Testing
   }
 
   @Test(arguments: Scale.first(1, of: 0..<8)) func allExecutions(batch: Int) throws {
-    for seed in Scale.first(20, of: (batch * 50)..<(batch * 50 + 50)) {
+    for seed in Scale.first(small: 6, ci: 20, of: (batch * 50)..<(batch * 50 + 50)) {
       var generator = SplitMix64(seed: seed)
       var system = try RuledNodes(rules: .random(using: &generator)).lowered()
       var options = SearchOptions(threads: 1 + seed % 2)

@@ -62,7 +62,7 @@ import TestSupport
   }
 
   @Test func unshortenedTracesAreRealToo() throws {
-    for seed in Scale.first(10, of: 0..<200) {
+    for seed in Scale.first(small: 6, ci: 10, of: 0..<200) {
       let random = random(seed: seed)
       let options = SimulationOptions(seed: seed, depth: 60, walks: 100, shortens: false)
       let long = Simulation(random.system, options).run()
@@ -79,7 +79,7 @@ import TestSupport
 
   @Test(arguments: strategies.indices) func sameSeedSameWalks(number: Int) {
     let strategy = Self.strategies[number]
-    for seed in Scale.first(3, of: 0..<60) {
+    for seed in Scale.first(small: 2, ci: 3, of: 0..<60) {
       let random = random(seed: seed)
       func run(threads: Int) -> SimulationResult {
         Simulation(

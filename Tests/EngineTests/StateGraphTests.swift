@@ -36,7 +36,7 @@ import Testing
   @Test func whatStaysPossible() {
     var held = 0
     var violated = 0
-    for seed in Scale.first(100, of: 0..<600) {
+    for seed in Scale.first(small: 60, ci: 100, of: 0..<600) {
       var (table, encoding, system) = randomCase(seed: seed)
       var generator = SplitMix64(seed: seed)
       let goals = Set((0..<table.stateCount).filter { _ in generator.chance(0.2) })

@@ -68,7 +68,8 @@ import Testing
     }
   }
 
-  @Test(arguments: [0, 1, 150, 299]) func oneStateThatMayNotStopIsEnough(state: Int) throws {
+  @Test(arguments: Scale.every(small: 3, of: [0, 1, 150, 299]))
+  func oneStateThatMayNotStopIsEnough(state: Int) throws {
     for result in try results(counter(returnsEarly: false) { $0 != state }) {
       #expect(result.holds)
       #expect(!result.facts.mayStopEverywhere)

@@ -63,7 +63,8 @@ import TestSupport
 
   @Test(arguments: Scale.first(1, of: Array(2..<24) + [0, 1])) func inMemory(seed: Int) {
     var searches: [(String, SearchOptions)] = []
-    for threads in [1, 2, 3] {
+    let threadCounts = Scale.isSmall ? [2] : [1, 2, 3]
+    for threads in threadCounts {
       let ways: [(String, SearchOptions.Storage, StorageThresholds)] = [
         ("reshaping", .compact, .tiny(threads)),
         ("small chunks", .full, .tiny(threads)),
@@ -105,15 +106,16 @@ import TestSupport
   }
 
   /// Searches with frontier entries, states or both on disk, on one to three threads. A plain
-  /// `swift test` uses only one thread.
+  /// `swift test` uses only one thread, and only the search with both on disk.
   ///
   /// - Returns: The number of bytes written to disk.
   private func expectSameOnDisk(_ system: TransitionSystem, _ inMemory: CheckResult, _ label: String) -> Int {
     let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-borders-\(UUID())").path
     defer { try? FileManager.default.removeItem(atPath: folder) }
     var spilled = 0
+    let limits: [(Int, Int)] = [(1 << 20, 1 << 20), (4, 1), (1 << 20, 1)]
     for threads in 1...Scale.size(small: 1, ci: 3) {
-      for (itemShare, tableSlots) in [(1 << 20, 1 << 20), (4, 1), (1 << 20, 1)] {
+      for (itemShare, tableSlots) in limits.suffix(Scale.size(small: 1, ci: limits.count)) {
         var options = SearchOptions(threads: threads, spillFolder: folder)
         options.thresholds = .tiny(threads)
         options.searchThresholds.leastSharedWork = .zero
@@ -136,7 +138,9 @@ import TestSupport
     let (system, _, _, _) = system(1, mostStates: 6000)
     var options = SearchOptions(threads: threads, storage: .compact)
     options.thresholds = .tiny(threads)
-    let whole = Checker(system, options: options).check()
+    // Uncompressed storage finds the same states in much less time.
+    let wholeOptions = Scale.isSmall ? SearchOptions(threads: 1, storage: .full) : options
+    let whole = Checker(system, options: wholeOptions).check()
     #expect(whole.stateBits > 64)
     options.thresholds.nodeLimit = 4096 * threads
     let result = Checker(system, options: options).check()
@@ -176,7 +180,7 @@ import TestSupport
   /// With one state per level, the cost of a level must not grow with the number of earlier levels.
   @Test(.timeLimit(.minutes(15)), arguments: [SearchOptions.Storage.compact, .full, .automatic])
   func manyLevels(storage: SearchOptions.Storage) throws {
-    let last = Scale.size(10_000, nightly: 200_000)
+    let last = Scale.size(small: 3000, ci: 10_000, nightly: 200_000)
     let system = try chain(to: last).lowered()
     let result = Checker(system, options: SearchOptions(threads: 2, storage: storage)).check()
     #expect(result.distinctStates == last + 1)
