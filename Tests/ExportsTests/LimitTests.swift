@@ -29,7 +29,7 @@ import Testing
   @Test func bytes() throws {
     let whole = try sarif { _ in }
     #expect(whole.run["invocations"].isNull)
-    for limit in stride(from: 3_000, to: whole.size, by: 2_500) {
+    for limit in stride(from: 3_000, to: whole.size, by: Scale.size(small: 7_500, ci: 2_500)) {
       let (size, run) = try sarif { $0.bytes = limit }
       #expect(size <= limit && !run["invocations"].isNull && !run["results"].array.isEmpty)
     }
@@ -38,7 +38,7 @@ import Testing
   @Test func summary() {
     let run = Fixture.run
     let whole = run.markdown().utf8.count
-    for limit in stride(from: 0, to: whole, by: Scale.size(6_750, nightly: 450)) {
+    for limit in stride(from: 0, to: whole, by: Scale.size(small: 13_500, ci: 6_750, nightly: 450)) {
       let text = run.markdown(limit: limit)
       #expect(text.utf8.count <= limit && (limit == 0 || text.hasSuffix("left out, to fit the size limit.\n")))
     }

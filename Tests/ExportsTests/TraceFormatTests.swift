@@ -39,7 +39,7 @@ import Testing
         """)
   }
 
-  @Test(arguments: [12, 20, 33, 80, 200]) func lanesFit(width: Int) {
+  @Test(arguments: Scale.every(small: 3, of: [12, 20, 33, 80, 200])) func lanesFit(width: Int) {
     var trace = exhibit.trace
     for name in Fixture.names {
       trace.steps[1].title = name

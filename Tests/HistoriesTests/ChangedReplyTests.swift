@@ -108,7 +108,7 @@ import Testing
 
   @Test(arguments: RecordedHistory.ObjectType.allCases) func againstAllOrders(type: RecordedHistory.ObjectType) throws {
     var noticed = 0
-    for seed in Scale.first(small: 4, ci: 20, of: 0..<2000) {
+    for seed in Scale.first(small: 2, ci: 20, of: 0..<2000) {
       var random = SplitMix64(seed: seed)
       var states: [[Int]] = [[9], []]
       var good: [Operation] = []

@@ -94,7 +94,7 @@ import Testing
     #expect(answer(bytes, format) == (isGood ? "holds" : "violated"))
 
     // The two files have the same first two operations.
-    for length in Scale.cuts(of: bytes, in: (isGood ? 0 : ends[1])..<bytes.count) {
+    for length in Scale.every(small: 3, of: Scale.cuts(of: bytes, in: (isGood ? 0 : ends[1])..<bytes.count)) {
       let cut = Array(bytes[..<length])
       let answer = answer(cut, format)
       if length >= ends[0] { #expect(answer != "unreadable", shown(cut)) }

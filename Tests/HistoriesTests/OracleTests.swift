@@ -18,7 +18,7 @@ struct OracleTests {
   @Test(arguments: kinds)
   func verdicts(kind: String) async throws {
     let environment = ProcessInfo.processInfo.environment
-    let count = environment["DISTCHECK_HISTORIES"] ?? "\(Scale.size(small: 3, ci: 10 * Scale.factor, nightly: 400))"
+    let count = environment["DISTCHECK_HISTORIES"] ?? "\(Scale.size(small: 1, ci: 10 * Scale.factor, nightly: 400))"
     let seed = environment["DISTCHECK_HISTORIES_SEED"] ?? "1"
     let output = try await Python.oracle(["--random", seed, count, "--kind", kind])
     let lines = output.split(separator: "\n")

@@ -12,7 +12,7 @@ struct SessionsTests {
   @Test(arguments: ["register", "kv", "repeated"])
   func verdicts(kind: String) async throws {
     let environment = ProcessInfo.processInfo.environment
-    let count = environment["DISTCHECK_HISTORIES"] ?? "\(Scale.size(40 * Scale.factor, nightly: 1500))"
+    let count = environment["DISTCHECK_HISTORIES"] ?? "\(Scale.size(small: 10, ci: 40 * Scale.factor, nightly: 1500))"
     let seed = environment["DISTCHECK_HISTORIES_SEED"] ?? "2"
     let lines = try await Python.oracle(["--random", seed, count, "--kind", kind]).split(separator: "\n")
     #expect(lines.count == Int(count))

@@ -127,7 +127,7 @@ import Testing
 
       // The two files have the same first event, unless it was swapped.
       let shortest = steps == Self.good || isUnordered ? 0 : firstEnd
-      for length in Scale.cuts(of: text.utf8, in: shortest...text.count) {
+      for length in Scale.every(small: 5, of: Scale.cuts(of: text.utf8, in: shortest...text.count)) {
         let found = verdict(text.prefix(length), format)
         let label: Comment = "\(text.prefix(length).debugDescription)"
         if steps == Self.good { try #require(found != "rejected", label) }
@@ -146,7 +146,7 @@ import Testing
     let early = format.events(["Take a", "Take b", "Take a", "Give a", "Take a"])
     let late = format.events(["Take a", "Give a", "Take a", "Give a", "Take a", "Give a", "Give a"])
 
-    for length in Scale.cuts(of: good[3].utf8, in: 1..<good[3].count - 1) {
+    for length in Scale.every(small: 5, of: Scale.cuts(of: good[3].utf8, in: 1..<good[3].count - 1)) {
       func cut(_ events: [String]) -> String {
         format.head + events[..<3].joined() + events[3].prefix(length) + joint + events[4...].joined()
       }
@@ -168,7 +168,7 @@ import Testing
   func aLineOfADocumentThatEndsAtAnyByte(format: Format) throws {
     for second in ["Give a", "Take b"] {
       let events = format.events(["Take a", second, "Take a", "Give a", "Take a"])
-      for length in Scale.cuts(of: events[3].utf8, in: 2..<events[3].count - 2) {
+      for length in Scale.every(small: 3, of: Scale.cuts(of: events[3].utf8, in: 2..<events[3].count - 2)) {
         let text = format.head + events[..<3].joined() + events[3].prefix(length) + "\n" + events[4] + format.tail
         let expected = second == "Take b" && !format.isTelemetry ? "rejected" : "inconclusive"
         try #require(verdict(text, format) == expected, "\(text.suffix(400))")
@@ -199,7 +199,7 @@ import Testing
   @Test(arguments: Scale.every(small: 4, of: formats)) func otherTextBeforeAnyLine(format: Format) {
     for (steps, expected) in [(Self.good, "accepted"), (Self.bad, "rejected")] {
       let lines = (format.head + format.events(steps).joined() + format.tail).split(separator: "\n").map(String.init)
-      for foreign in Self.foreignTexts {
+      for foreign in Scale.every(small: 3, of: Self.foreignTexts) {
         let wrapped = foreign.map {
           format.text.replacing("TEXT", with: $0).replacing("QUOTED", with: ($0 + "\n").debugDescription)
         }
@@ -222,10 +222,13 @@ import Testing
     _ = try await Outcome.of(URL(filePath: "/bin/sh"), ["-c", "\(encoder) < plain > encoded"], in: folder)
     let bytes = try Data(contentsOf: folder.appending(path: "encoded"))
 
-    let verdicts = (0...bytes.count).map { try? verify.native(bytes.prefix($0)).verdict }
-    #expect(!verdicts[(bytes.count / 2)...].contains(nil))
+    let lengths: [Int] = Scale.every(small: 3, of: Array(0...bytes.count))
+    let verdicts = lengths.map { try? verify.native(bytes.prefix($0)).verdict }
+    let middle = lengths.filter { $0 < bytes.count / 2 }.count
+    #expect(!verdicts[middle...].contains(nil))
     let rejections = verdicts.drop { $0 != .rejected }
-    #expect(second == "Give" ? rejections.isEmpty : rejections.count > 8 && Set(rejections) == [.rejected])
+    let threshold = Scale.size(small: 2, ci: 8)
+    #expect(second == "Give" ? rejections.isEmpty : rejections.count > threshold && Set(rejections) == [.rejected])
   }
 
   @Test(arguments: foreignTexts, ["Give", "Take"]) func otherTextInANativeLog(foreign: [String], second: String) throws
@@ -238,7 +241,7 @@ import Testing
     }
   }
 
-  @Test(arguments: formats) func anIdleNodeIsAGap(format: Format) throws {
+  @Test(arguments: Scale.every(small: 3, of: formats)) func anIdleNodeIsAGap(format: Format) throws {
     let names = [format.name, "idle-" + format.name]
     for idle in ["", "standing by\n", format.head + format.tail] {
       for (steps, expected) in [(Self.good, VerificationReport.Verdict.inconclusive), (Self.bad, .rejected)] {

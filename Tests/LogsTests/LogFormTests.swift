@@ -95,7 +95,7 @@ import Testing
     return forms
   }()
 
-  @Test(arguments: forms.keys.sorted()) func givesTheSameEvents(form: String) throws {
+  @Test(arguments: Scale.every(small: 2, of: forms.keys.sorted())) func givesTheSameEvents(form: String) throws {
     let text = Self.forms[form]!.joined(separator: "\n")
     var encodings = [
       "UTF-8": Data((text + "\n").utf8), "no last line feed": Data(text.utf8),

@@ -78,10 +78,11 @@ import Testing
     let pigeons = (0..<7).map { "p\($0)" }
     let declarations = pigeons.map { "(declare-fun \($0) () Int)(assert (<= 1 \($0) 6))" }.joined()
     let script = declarations + "(assert (! (distinct \(pigeons.joined(separator: " "))) :named apart))"
+    let scripts = Array(repeating: script, count: Scale.size(small: 3, ci: 6))
 
     let work = try [1, 3].map { threads in
       let solvers = try #require(Solvers(threads: threads) { false })
-      _ = try solvers.ask(Array(repeating: script, count: 6), .directed(.all, effort: 1000, depth: 2), seed: 0)
+      _ = try solvers.ask(scripts, .directed(.all, effort: 1000, depth: 2), seed: 0)
       return solvers.work
     }
     try #require(work[0] > 0 && work[0] == work[1])

@@ -267,7 +267,7 @@ private struct Generator {
     let ordered = queries.filter { !$0.encoding.orders.isEmpty }
     try #require((20..<90).contains(ordered.count))
 
-    for query in ordered {
+    for query in Scale.every(small: 2, of: ordered) {
       try validation.validate(query)
       // This throws if Z3 finds that the sorts do not match.
       _ = try solvers.ask(query.script, effort: 1)
@@ -277,7 +277,7 @@ private struct Generator {
   @Test func axiomsAreTrueAndTextsKeepValues() {
     let validation = QueryValidation(sizes: [["nodes": 1], ["nodes": 3]]) { false }
     var axioms: Set<Axiom> = []
-    for seed in 0..<Scale.size(small: 150, ci: 1000 * Scale.factor) {
+    for seed in 0..<Scale.size(small: 75, ci: 1000 * Scale.factor) {
       let style = Encoding.Style(
         splitsCounts: seed % 4 > 0, keepsSmallCounts: seed % 5 > 2, hasThresholds: seed % 2 == 0,
         enumerates: seed % 11 < 3, isDirected: seed % 11 > 7, exposesKeys: seed % 11 > 8,

@@ -62,7 +62,7 @@ private struct LogFormulas {
     let validation = QueryValidation(sizes: [["nodes": 2, "slots": 3, "terms": 1]]) { false }
     var withoutArithmetic = 0
     var withRelation = 0
-    for seed in 0..<60 {
+    for seed in 0..<Scale.size(small: 30, ci: 60) {
       let query = Query(try LogFormulas.formulas(seed: seed), Self.attempt.style)
       try validation.validate(query)
       if query.script.contains("size_slots () Order") { withoutArithmetic += 1 }
@@ -70,7 +70,11 @@ private struct LogFormulas {
     }
 
     #expect(validation.incomplete.isEmpty)
-    #expect((40..<60).contains(withoutArithmetic) && withRelation > 50)
+    if Scale.isSmall {
+      #expect(withoutArithmetic >= 10 && withRelation > 20)
+    } else {
+      #expect((40..<60).contains(withoutArithmetic) && withRelation > 50)
+    }
   }
 
   @Test(arguments: ["(+ a b)", "(+ a 2)", "(- 1 a)", "(- 1)", "(* a 1)", "(div a 1)", "9", "(let ((c a)) (+ c c))"])
@@ -97,7 +101,7 @@ private struct LogFormulas {
     var refuted = 0
     var refutedByRelation = 0
 
-    for seed in 0..<60 {
+    for seed in 0..<Scale.size(small: 20, ci: 60) {
       let formulas = try LogFormulas.formulas(seed: seed)
       let isContradiction = try solvers.ask(Query(formulas).script, effort: 2000).core != nil
       if isContradiction { contradictions += 1 }
@@ -109,6 +113,10 @@ private struct LogFormulas {
       refuted += 1
       if core.contains("agreement") { refutedByRelation += 1 }
     }
-    try #require((35..<60).contains(refuted) && refutedByRelation >= 5 && 10 * refuted >= 9 * contradictions)
+    if Scale.isSmall {
+      try #require(refuted >= 5)
+    } else {
+      try #require((35..<60).contains(refuted) && refutedByRelation >= 5 && 10 * refuted >= 9 * contradictions)
+    }
   }
 }

@@ -89,7 +89,7 @@ import Testing
 
   @Test func framesDecideAsASearchDoes() throws {
     var counts = (safe: 0, unsafe: 0)
-    for seed in Scale.first(20, of: 0..<400) {
+    for seed in Scale.first(small: 8, ci: 20, of: 0..<400) {
       let system = System(seed: seed)
       let (relation, goal) = try system.formulas()
       switch Reachability(relation, initial: system.initial, goal: goal).run() {
@@ -104,7 +104,8 @@ import Testing
       case .stopped: Issue.record("seed \(seed)")
       }
     }
-    #expect(counts.safe > 2 && counts.unsafe > 2)
+    let threshold = Scale.size(small: 0, ci: 2)
+    #expect(counts.safe > threshold && counts.unsafe > threshold)
   }
 
   @Test func lemmasAreInductiveAndCanBeReadBack() throws {

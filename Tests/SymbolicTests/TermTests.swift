@@ -67,7 +67,7 @@ import Testing
     }
   }
 
-  @Test(arguments: 1...Scale.size(small: 40, ci: 400))
+  @Test(arguments: 1...Scale.size(small: 12, ci: 400))
   func simplifiedRightly(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     let terms = Terms()
@@ -140,7 +140,7 @@ import Testing
     }
 
     checkColumns(terms, pairs, variables)
-    if seed <= Scale.size(small: 10, ci: 40, nightly: 400) { try checkCircuit(terms, all, variables) }
+    if seed <= Scale.size(small: 3, ci: 40, nightly: 400) { try checkCircuit(terms, all, variables) }
     checkConditions(terms, pairs, samples: samples, &random)
   }
 

@@ -7,7 +7,7 @@ import TestSupport
   @Test(arguments: Scale.first(1, of: 0..<8))
   func acceptsWhatTheFormulaSays(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
-    for _ in Scale.first(500, of: 0..<1000) {
+    for _ in Scale.first(small: 120, ci: 500, of: 0..<1000) {
       let atoms = Int.random(in: 1...4, using: &generator)
       let formula = LTL.random(nodes: .random(in: 1...13, using: &generator), atoms: atoms, using: &generator)
       let automaton = try BuchiAutomaton(formula)
@@ -50,10 +50,11 @@ import TestSupport
     let parts = atoms.flatMap { left in
       [.next(left), .always(left), .eventually(left)] + operators.flatMap { apply in atoms.map { apply(left, $0) } }
     }
+    let probability = Scale.isSmall ? 0.04 : 0.2
     var generator = SplitMix64(seed: 2)
     for left in parts {
       for right in parts + [.not(atoms[0])] {
-        for apply in operators where Scale.factor > 1 || generator.chance(0.2) {
+        for apply in operators where Scale.factor > 1 || generator.chance(probability) {
           let formula = apply(left, right)
           let automaton = try BuchiAutomaton(formula)
           for _ in Scale.first(2, of: 0..<16) {
@@ -93,7 +94,7 @@ import TestSupport
     ]
     for formula in formulas {
       let automaton = try BuchiAutomaton(formula)
-      for word in Lasso.all(atoms: 2, stem: 3, loop: 3) {
+      for word in Lasso.all(atoms: 2, stem: Scale.size(small: 2, ci: 3), loop: 3) {
         #expect(automaton.accepts(word) == formula.holds(word), "\(formula) on \(word)")
       }
     }
