@@ -123,11 +123,8 @@ import TestSupport
       }
     }
 
-    if !Scale.isSmall {
-      #expect(
-        verdicts[.holds, default: 0] > Scale.share(of: 300) && verdicts[.violated, default: 0] > Scale.share(of: 300),
-        "\(verdicts)")
-    }
+    let threshold = Scale.size(small: 0, ci: Scale.share(of: 300))
+    #expect(verdicts[.holds, default: 0] > threshold && verdicts[.violated, default: 0] > threshold, "\(verdicts)")
   }
 
   /// A bounded search finds every violation within its depth bound, and claims nothing beyond it.
@@ -171,12 +168,8 @@ import TestSupport
       }
     }
 
-    if !Scale.isSmall {
-      #expect(
-        verdicts[.holds, default: 0] > Scale.share(of: 300)
-          && verdicts[.inconclusive, default: 0] > Scale.share(of: 300),
-        "\(verdicts)")
-    }
+    let threshold = Scale.size(small: 0, ci: Scale.share(of: 300))
+    #expect(verdicts[.holds, default: 0] > threshold && verdicts[.inconclusive, default: 0] > threshold, "\(verdicts)")
   }
 
   /// Under the same bound, breadth-first search finds the same verdict and the same states.

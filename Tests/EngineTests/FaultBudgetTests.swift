@@ -131,13 +131,8 @@ import Testing
       }
     }
 
-    if Scale.isSmall {
-      #expect(!verdicts.isEmpty)
-    } else {
-      #expect(
-        verdicts[.holds, default: 0] > Scale.share(of: 200) && verdicts[.violated, default: 0] > Scale.share(of: 200),
-        "\(verdicts)")
-    }
+    let threshold = Scale.size(small: 0, ci: Scale.share(of: 200))
+    #expect(verdicts[.holds, default: 0] > threshold && verdicts[.violated, default: 0] > threshold, "\(verdicts)")
   }
 
   /// Compares the minimal fault counts that cause a violation with a search under every budget.

@@ -13,7 +13,7 @@ import Testing
       (.committed, "strong-session-read-committed", "read-atomic"),
     ] {
       var violations = 0
-      for seed in Scale.first(small: 1, ci: 3, of: 0..<10) {
+      for seed in Scale.first(3, of: 0..<10) {
         var generator = SplitMix64(seed: seed)
         let history = try StoreSimulation.history(isolation, type: type, using: &generator)
         let checks = TransactionChecks()
@@ -27,8 +27,8 @@ import Testing
         violations += 1
         #expect((1...8).contains(violation.core.count), "\(type) \(isolation) \(seed): \(violation.core)")
       }
-      // Not every run happens to violate the stronger level, so the single seed of the small level is not enough.
-      if !Scale.isSmall { #expect(stronger == nil || violations > Scale.share(of: 5), "\(type) \(isolation)") }
+      // Not every run happens to violate the stronger level.
+      #expect(stronger == nil || violations > Scale.share(of: 5), "\(type) \(isolation)")
     }
   }
 }

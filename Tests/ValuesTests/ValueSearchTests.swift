@@ -235,6 +235,7 @@ import Testing
     let machine = Machine(Holder(field: Array(0..<2_000))) { Action("count") { s in s.field[0] += 1 } }
     let megabytes = Scale.size(small: 12, ci: 32)
     let result = try check(machine, bounds: Bounds(maxStates: 20_000, memory: megabytes << 20))
+    #expect(result.distinctStates > 10)
     #expect(result.stopReason == .memory)
   }
 

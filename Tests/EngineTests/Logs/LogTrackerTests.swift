@@ -9,7 +9,7 @@ import Testing
 
   @Test func randomLogs() throws {
     var counts = Counts()
-    for seed in Scale.first(small: 50, ci: 150, of: 0..<3000) {
+    for seed in Scale.first(150, of: 0..<3000) {
       var generator = SplitMix64(seed: 700_000 + seed)
       var table = randomTable(using: &generator)
       if seed % 3 > 0 {
@@ -31,12 +31,9 @@ import Testing
       counts.endings[ending, default: 0] += 1
       try followDepthFirst(system, hidden, lines, reference, &generator, "seed \(seed)", &counts)
     }
-    if !Scale.isSmall {
-      #expect(counts.endings.allSatisfy { $0.value > Scale.share(of: 100) } && counts.endings.count == 3, "\(counts)")
-      #expect(
-        counts.unsettled >= Scale.share(of: 21) && counts.unsettled < counts.endings.values.reduce(0, +) / 2,
-        "\(counts)")
-    }
+    #expect(counts.endings.allSatisfy { $0.value > Scale.share(of: 100) } && counts.endings.count == 3, "\(counts)")
+    #expect(
+      counts.unsettled >= Scale.share(of: 21) && counts.unsettled < counts.endings.values.reduce(0, +) / 2, "\(counts)")
   }
 
   private struct Counts {
