@@ -13,7 +13,7 @@ import Testing
   }
 
   @Test func randomProtocolsReachTheSameCores() throws {
-    let count = Scale.size(small: 3, ci: 60, nightly: 500)
+    let count = Scale.size(small: 8, ci: 60, nightly: 500)
     var tally = Tally()
     for seed in 0..<count {
       if seed % 3 == 0 {
