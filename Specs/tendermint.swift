@@ -28,7 +28,7 @@ import DistCheck
 struct Tendermint<let correct: Int>: Specification {
   /// The number of faulty processes, in addition to the correct ones.
   var f = 1
-  /// There are up to three rounds, numbered from 0.
+  /// The number of the last round. Rounds are numbered from 0, and this can be at most 2.
   var lastRound = 1
   /// Whether a round lasts until every prevote that has reached one process has reached them all.
   var timeoutsSuffice = true

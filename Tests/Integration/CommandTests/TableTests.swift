@@ -64,7 +64,7 @@ import Testing
       }
     }
 
-    /// Counters of two kinds, in a role with a call, and properties that see a counter in the step that makes it.
+    /// Uses two kinds of counter in a role that makes a remote call. The properties compare newly created values, too.
     struct Tokens: Specification {
       enum Twist: Enumeration { case sound, stale, overtaken, largest }
       var twist = Twist.sound
