@@ -55,7 +55,8 @@ final class ClassLearner {
     possibleCounts.deallocate()
   }
 
-  /// A number that changes whenever there is something new to learn from. None of the added counts ever decreases.
+  /// A number that changes whenever there is something new to learn from. A sum is enough, because none of its terms
+  /// ever decreases.
   private var facts: Int { graph.localCount + graph.edgeCount + messages.count + exampleCount }
   var isUpToDate: Bool { facts == learnedFacts }
   /// An estimate of the cost of `learn()`, as the number of message deliveries that it has to evaluate.

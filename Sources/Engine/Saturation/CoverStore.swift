@@ -1,8 +1,10 @@
 /// Stores each state as a set of messages and a *core*, which is the rest of the state. A state is dropped if another
-/// state with the same core *covers* it, which means that it has an equivalent of every message that still matters.
+/// state with the same core *covers* it: for each of its messages that can still have an effect, the other state has an
+/// equivalent message.
 ///
-/// Every stored set holds only messages that were really sent on the way to its state. So equivalences that turn out to
-/// be wrong can make the store lack states for a while, but never make it hold an unreachable one.
+/// Every stored set holds only messages that were really sent on the way to its state. So if two messages are wrongly
+/// thought to be equivalent, states may be missing from the store for a while, but the store never holds an unreachable
+/// state.
 struct CoverStore {
   struct State {
     var core: Int32

@@ -1,10 +1,12 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Compares the effects of receiving different messages in one core. Each thread has its own comparison.
+/// Compares the effects of receiving different messages in one core (a state without its messages). Each thread has its
+/// own instance.
 ///
-/// It also tries messages that are never in flight in that core. An evaluation error is therefore not reported. It only
-/// makes a message differ from all others, so that the search will receive the message if it really is in flight.
+/// The comparison also tries messages that are never in flight in that core, so it does not report evaluation errors.
+/// Instead, a message that causes an error counts as different from all other messages. The search will then deliver
+/// that message if it really is in flight.
 struct EffectComparison {
   private let runner: StepRunner
   private let classes: MessageClasses

@@ -5,8 +5,8 @@ import DistCheckSymmetry
 /// The cores (states without their messages) that a search has reached, the local state of each receiver in them, and
 /// the steps between those local states.
 ///
-/// The variables that belong to no node count as one more receiver. It gets no messages, but its state can tell much
-/// about which messages have been sent; see `PossibleMessages`.
+/// The variables that belong to no node count as one more receiver. That receiver gets no messages, but its state can
+/// reveal a lot about which messages have been sent; see `PossibleMessages`.
 struct LocalGraph {
   /// A step from one local state to another, with the symmetry permutation that canonicalises the resulting state.
   struct Edge {

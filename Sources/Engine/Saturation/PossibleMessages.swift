@@ -2,8 +2,9 @@ import DistCheckRuntime
 
 /// For each local state, all messages that may be in flight while a node is in that state, whoever they are sent to.
 ///
-/// The stored states cannot tell this, because covering forgets dead and equivalent messages. A message can be in flight
-/// in a core only if it is possible in each local state of that core.
+/// This cannot be read from the stored states, because the store ignores messages that can no longer have an effect,
+/// and does not distinguish equivalent messages. A message can be in flight in a core (a state without its messages)
+/// only if it is possible in each local state of that core.
 struct PossibleMessages {
   let sets: MessageSets
   private let graph: LocalGraph

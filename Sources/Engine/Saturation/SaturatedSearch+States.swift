@@ -99,7 +99,8 @@ extension SaturatedSearch {
     return isCovered
   }
 
-  /// Calls the body with the packed canonical core, the messages and the permutation, unless a message is unknown.
+  /// Converts a state to its stored form, and calls the body with the packed canonical core, the set of messages and
+  /// the canonicalising permutation. The body is not called if the state has a message that the search has never seen.
   @inline(never)
   func withStoredForm(of state: [UInt64], _ body: (UnsafePointer<UInt64>, MessageSet, Int) -> Void) {
     let packed = UnsafeMutablePointer<UInt64>.filled(with: 0, count: graph.cores.width + store.setWidth)

@@ -4,8 +4,9 @@ import DistCheckSymmetry
 
 /// Finds the *cores* (states without their messages) that a system can reach with any number of messages in flight.
 ///
-/// Each network is a set that only grows. Steps that only add messages are taken at once, and a state is dropped if a
-/// stored state covers it. Documentation/Engine/Saturation.md explains why no reachable core is missed.
+/// Each network is treated as a set that only grows. Steps that only add messages are taken immediately, which
+/// *saturates* the state. A state is dropped if a stored state covers it (see `CoverStore`).
+/// Documentation/Engine/Saturation.md explains why no reachable core is missed.
 package final class SaturatedSearch {
   package enum Ending {
     case complete

@@ -2,8 +2,8 @@ import DistCheckKernel
 import DistCheckRuntime
 
 // The search relies on this side condition: other messages in flight never enable a step, and never change its effect.
-// The seal stops all reads of a network except `count` and `contains`. An evaluation that uses these two is repeated
-// with every possible answer, so the condition is checked on every step, and not just on a sample.
+// The networks are *sealed*, which blocks all reads except `count` and `contains`. An evaluation that calls either of
+// those is repeated with every possible answer, so the condition is checked on every step, and not just on a sample.
 extension StepRunner {
   /// Whether the state passed to `look(at:)` satisfies the state constraint. Additional messages must not turn a
   /// violated constraint into a satisfied one.
@@ -79,8 +79,9 @@ extension StepRunner {
   /// Whether the assumed network contents disable a step only to limit sending: either a message that it sends is
   /// already in flight, or the network that it sends to has too many messages.
   ///
-  /// A step that waits for some other message to be gone could not be followed by a receipt of that message. The search
-  /// would take both, and so reach states that the specification cannot.
+  /// Any other reason is unsafe. Suppose that a step waits until some other message has left the network. In the
+  /// specification, that message cannot be received after the step. This search never removes messages, so it would
+  /// take the step and then receive the message, reaching states that the specification cannot reach.
   private func onlyLimitsSending(_ step: Int) -> Bool {
     others.queries.indices.contains { index in
       let query = others.queries[index]

@@ -55,7 +55,7 @@ struct StepRunner {
   private let ordinals: UnsafeMutablePointer<UInt32>
   private let unusedBytes: Blanks
 
-  /// The system has to outlive the runner, which does not retain its closures.
+  /// Creates a runner for a system. The runner does not retain the system's closures, so the system must outlive it.
   @_optimize(none)
   init(_ system: TransitionSystem, _ networks: Networks, in memory: ScratchMemory) {
     var actions: [Int?: [Action]] = [:]

@@ -13,8 +13,9 @@ struct AbstractionStack {
     self.systems = systems
   }
 
-  /// The abstractions to apply, starting with erasure. A `SearchPlan` allows at most one more, except that dropping
-  /// late requests can be combined with call reduction.
+  /// The abstractions to apply, starting with the erasure of unread values. A `SearchPlan` allows at most one other
+  /// abstraction, except that call reduction can be combined with dropping late requests (requests whose callers have
+  /// stopped waiting for the reply).
   static func abstractions(of system: TransitionSystem) -> [any Abstraction] {
     let candidates: [(any Abstraction)?] = [
       ErasedValues(of: system), system.abstractView, DroppedRequests(of: system),

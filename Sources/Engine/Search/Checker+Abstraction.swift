@@ -1,7 +1,8 @@
 import DistCheckKernel
 import DistCheckStateSpace
 
-// Searches on smaller states, which omit erased values (`Erasure`) or dead values, or are representatives of a view.
+// These methods run searches on smaller, abstract states. An abstract state omits erased values (see `Erasure`) or dead
+// values, or represents all states that have the same view.
 extension Checker {
   /// The prefix of a checkpoint's note about the erasure.
   private static let erasureNote = "erasure="

@@ -16,7 +16,7 @@ extension Checker {
     if bounds.maxStates == nil && bounds.maxDepth == nil && bounds.timeout == nil {
       checker.bounds.maxStates = Self.statesDespiteGrowth
       checker.bounds.maxDepth = growth.safeDepth
-      // Reports store remarks as text, so `InconclusiveHeadline` recognises this one by its beginning.
+      // A report stores its remarks as plain text, so `InconclusiveHeadline` recognises this remark by its first words.
       remark = "the search has stopped early (set --max-states to go further), because \(remark)"
     }
 

@@ -11,7 +11,7 @@ extension Checker {
   /// them.
   func checkPossibilities(_ result: inout CheckResult) {
     let properties = system.properties.indices.filter { system.properties[$0].kind == .possible }
-    // After an incomplete search, these properties are inconclusive already.
+    // If the search was incomplete, these properties have already been marked as inconclusive.
     guard !properties.isEmpty, result.isComplete, result.verdict != .specificationError else { return }
     let end = bounds.timeout.map { ContinuousClock.now + $0 - result.elapsed }
 
@@ -58,8 +58,8 @@ extension Checker {
     }
   }
 
-  /// Reports an evaluation error in a state that the search skipped. Partial-order reduction can miss a full container,
-  /// so an unreduced search is run to find the trace.
+  /// Reports an evaluation error in a state that the search skipped. Partial-order reduction can skip the states in
+  /// which a container is full, so the search is repeated without the reduction to find the trace.
   private func report(_ fault: EvaluationError, at place: String, in result: inout CheckResult) {
     if plan.isOn(.partialOrder) {
       var checker = self

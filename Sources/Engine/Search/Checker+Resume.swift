@@ -25,7 +25,7 @@ extension Checker {
         isRefusal: true)
     }
 
-    // The checkpoint says which late requests its search has dropped.
+    // Drop the same late requests (those whose callers have stopped waiting) as the search that wrote the checkpoint.
     var checker = self
     checker.choosesLateRequests = false
 

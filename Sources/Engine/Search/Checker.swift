@@ -24,7 +24,8 @@ public struct Checker {
   package var circumstances: Set<SearchCircumstance> = []
   /// Whether this is one of the searches of `checkWithFewestFaults`.
   package var seeksFewestFaults: Bool = false
-  /// False in a resumed search, which must drop exactly the late requests that its checkpoint names.
+  /// Whether the checker decides for itself which late requests (those whose callers have stopped waiting) to drop.
+  /// This is false in a resumed search, which must drop exactly those that its checkpoint names.
   var choosesLateRequests: Bool = true
   /// The original actions, if an abstraction has changed their successors. Otherwise nil.
   var writtenActions: [ActionTable]?
@@ -157,7 +158,8 @@ public struct Checker {
       return CheckResult(system, stoppedBy: .disk, error)
     }
 
-    // Files hold compressed states, so a search with files never migrates to uncompressed ones.
+    // Spill files and checkpoints hold compressed states, so a search that writes either never migrates to uncompressed
+    // states.
     let isReviewed = options.storage == .automatic && spill == nil && checkpoints == nil
     return search(compactStore(isReviewed: isReviewed), spill: spill, schedule: checkpoints) { $0.begin() }
   }
@@ -210,8 +212,8 @@ public struct Checker {
   }
 
   private func result(of search: BreadthFirstSearch<some StateStore>) -> CheckResult {
-    // A step between representatives of orbits does not show which process acts, so `minimizeWithoutSymmetry` takes
-    // over.
+    // Under symmetry, a step between orbit representatives does not show which process acts. Minimisation is then left
+    // to `minimizeWithoutSymmetry`.
     let minimizes = search.plan.isOn(.minimization) && !search.plan.isOn(.symmetry)
     let result = search.result(
       wantedWitnesses: wantedWitnesses, comparedStates: minimizes ? options.comparedStates : nil)

@@ -2,13 +2,14 @@ internal import CDistCheckEngine
 import DistCheckRuntime
 import DistCheckSystem
 
-/// The transition probabilities of a chain in continuous time, by scaling and squaring. The work grows with the cube of
-/// the number of states, but only with the logarithm of the time.
+/// Computes the transition probabilities of a continuous-time Markov chain by scaling and squaring. The work grows with
+/// the cube of the number of states, but only with the logarithm of the time.
 ///
-/// Nothing is subtracted, and each square is made stochastic again. So rounding only changes the chain into another
-/// one, whose steps have likelihood ratios within a factor e^w of each other. Over n steps, the Rényi divergence of
-/// order α of the two is at most αnw²/8 (Cesar and Rogers 2021). By Hölder's inequality, √(−ln p) then differs by at
-/// most w√(n/8) for every probability p. That is why the error grows only with the square root of the time.
+/// Nothing is subtracted, and each squared matrix is normalised so that it is stochastic again. Rounding therefore only
+/// turns the chain into a slightly different chain, and the likelihood ratios of the two chains' steps are within a
+/// factor e^w of each other. Over n steps, the Rényi divergence of order α between the two chains is at most αnw²/8
+/// (Cesar and Rogers 2021). By Hölder's inequality, √(−ln p) then differs by at most w√(n/8) for every probability p.
+/// That is why the error grows only with the square root of the time.
 final class MatrixExponential {
   typealias Row = [(target: Int, rate: Rational)]
 
@@ -109,8 +110,8 @@ final class MatrixExponential {
     ce_matrix_apply_series(size, entries, entries.count, mean * (time / step), terms, columns, stride, &scratch)
   }
 
-  /// For each state, the expected value of the state that the chain is in after a time. The time may be off by one
-  /// rounding.
+  /// For each start state, the expected value of the state that the chain is in after the given time. The time may be
+  /// off by one rounding error.
   ///
   /// - Parameter values: The value of each state, from 0 to 1.
   /// - Complexity: One matrix-vector product for each matrix, and one for each multiple of `longest` in the time.

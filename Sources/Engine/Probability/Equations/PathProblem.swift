@@ -1,8 +1,9 @@
-/// The numerical part of a question: the optimal expected reward until a final state is reached. There are two final
-/// states, with the values 0 and 1. This is a stochastic shortest path problem (Bertsekas and Tsitsiklis 1991).
+/// The numerical problem behind a probabilistic query: finding the optimal expected reward until a final state is
+/// reached. There are two final states, with the values 0 and 1. This is a stochastic shortest path problem (Bertsekas
+/// and Tsitsiklis 1991).
 ///
-/// Its equations have one solution, provided that every end component in which a scheduler would like to stay is
-/// collapsed into one state (Haddad and Monmege 2014).
+/// The equations have a unique solution, provided that every end component in which staying would be optimal is
+/// collapsed into a single state (Haddad and Monmege 2014).
 struct PathProblem {
   /// The final states, named after their values. They have no choices.
   static let zero: Int32 = 0

@@ -1,5 +1,6 @@
-// Howard: Dynamic Programming and Markov Processes, 1960. A policy has one choice for each state. We solve its chain
-// exactly, change it where another choice is strictly better, and repeat.
+// Policy iteration (Howard, Dynamic Programming and Markov Processes, 1960). A policy picks one choice in each state,
+// which gives a Markov chain. We solve that chain exactly, change the policy wherever another choice is strictly
+// better, and repeat.
 extension Block<Rational> {
   /// For each state, the optimal expected value that a run accumulates until it leaves the component.
   ///

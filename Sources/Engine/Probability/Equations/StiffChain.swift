@@ -3,9 +3,9 @@ import DistCheckSystem
 /// The expected value of a small continuous-time Markov chain after a time that is very long compared with its fastest
 /// rate.
 ///
-/// The time of a `MatrixExponential` is doubled until it is close to the requested time, or until the runs that are not
-/// yet absorbed no longer depend on their start. From then on they are absorbed at an almost constant rate, and a
-/// formula gives the value at any later time.
+/// The period that a `MatrixExponential` covers is doubled until it is close to the requested time, or until the runs
+/// that are not yet absorbed behave the same whichever state they started in. From then on, those runs are absorbed at
+/// an almost constant rate, and a formula gives the value at any later time.
 final class StiffChain {
   /// The maximum number of states. Thirty matrices of this size take 1.5 GB.
   static let mostStates: Int = 2500
@@ -17,7 +17,8 @@ final class StiffChain {
   private let values: [Double]
   /// For each state of the model, its row, or -1 if it is not reachable from a start.
   private let numbers: [Int]
-  /// The number of products with the last matrix that have been computed instead of squaring it again.
+  /// The number of matrix-vector products that have been computed with the last matrix, as an alternative to squaring
+  /// that matrix again.
   private var repetitions = 0.0
   /// The cached tail bounds for the last matrix, keyed by whether they are for the complement.
   private var tails: [Bool: Tail] = [:]

@@ -61,7 +61,8 @@ struct Uniformisation {
 
       let ratio = (mean / Double(steps + 1)).nextUp
       if ratio < 1 {
-        // The fraction of the total weight in this and all later steps. It also bounds their fraction of the mean.
+        // `tail` bounds the fraction of the total Poisson weight that belongs to this and all later steps. It also
+        // bounds their fraction of the mean.
         let rounding = Rounding(count: (steps + 1) * (roundings + 16) + values.count)
         let tail = rounding.up((weight / weights).rounded / (1 - ratio).nextDown)
         let value = (sum / weights).rounded

@@ -168,8 +168,8 @@ struct ValueIteration {
     return nil
   }
 
-  /// Replaces the value of each state in turn with the result of `update`, which gets the old value and that of the
-  /// best choice.
+  /// Replaces the value of each state in turn with the result of `update`, which receives the state's old value and the
+  /// value of its best choice.
   @inline(__always)
   private func sweep(_ values: inout [Double], _ update: (_ old: Double, _ new: Double) -> Double) {
     let sign: Double = optimum == .least ? -1 : 1

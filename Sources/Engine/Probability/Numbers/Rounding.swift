@@ -3,8 +3,8 @@
 /// Each rounding changes such a result by a factor of at most 1 + 2⁻⁵³ (Higham, Accuracy and Stability of Numerical
 /// Algorithms, 2002). That does not hold near underflow, where we claim only that the result is tiny.
 struct Rounding {
-  /// A value far enough above the underflow threshold that an underflow inside a calculation cannot change a larger
-  /// result.
+  /// The threshold above which a result cannot have been changed by an underflow during its calculation. It is far
+  /// above the point at which a `Double` underflows.
   static let tiny = 0x1p-860
 
   private let below: Double

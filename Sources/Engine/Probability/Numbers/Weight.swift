@@ -11,8 +11,8 @@ protocol Weight {
 
 /// A floating-point number that is not negative, and neither underflows nor overflows.
 ///
-/// The probability of a full queue can be 10⁻⁷⁰⁰, and a bound on relative errors is void once a `Double` has
-/// underflowed.
+/// Probabilities can be far too small for a `Double`: that of a full queue can be 10⁻⁷⁰⁰, for example. Once a `Double`
+/// has underflowed, the bounds on its relative error no longer hold.
 struct WideDouble: Weight {
   /// The significand is either zero, or between 2⁻²⁵⁶ and 2²⁵⁶.
   private var significand: Double

@@ -2,8 +2,8 @@
 ///
 /// Each reward is weighted by the probability that the condition follows it. The mean is the sum of these terms,
 /// divided by the probability of the condition. If schedulers can change that probability, the best scheduler has to
-/// remember what it has earned, which is PSPACE-hard (Baier, Klein, Klüppelholz, Wunderlich 2017). The least and the
-/// greatest probability then give bounds.
+/// remember the reward earned so far, and the problem is PSPACE-hard (Baier, Klein, Klüppelholz, Wunderlich 2017). In
+/// that case, the minimum and maximum probabilities are used to compute bounds on the mean.
 package struct ConditionalMean {
   package enum Earning {
     /// A sum of rewards. Time rewards are indexed by choice. Step rewards are indexed by branch, and multiplied by the

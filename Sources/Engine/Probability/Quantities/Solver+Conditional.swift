@@ -19,8 +19,9 @@ extension Solver {
   }
 }
 
-/// Three copies of a model, for runs that have reached nothing, only the goal, and only the condition. They are
-/// preceded by the two final states of a path problem, and by a state that picks the start.
+/// Three copies of a model: one for runs that have reached neither the goal nor the condition, one for runs that have
+/// reached only the goal, and one for runs that have reached only the condition. The copies are preceded by the two
+/// final states of a `PathProblem`, and by a state that picks the start state.
 private struct Product {
   static let start = 2
   private static let sawGoal: Int = 1

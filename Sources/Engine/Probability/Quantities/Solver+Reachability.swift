@@ -19,7 +19,8 @@ extension Solver {
       choices = sure.choices
     }
 
-    // A scheduler that avoids the goal would stay in an end component, so those states already have probability 0.
+    // The minimum needs no end components. A scheduler can avoid the goal by staying in one, so the states of such a
+    // component are already known to have probability 0.
     let components =
       optimum == .least || model.isChain
       ? EndComponents(noneOf: model)

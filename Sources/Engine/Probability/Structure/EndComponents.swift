@@ -1,6 +1,7 @@
 import DistCheckGraphs
 
-/// The maximal end components: the largest sets of states in which a scheduler can stay forever, and visit them all.
+/// The maximal end components: the largest sets of states in which a scheduler can stay forever while visiting every
+/// state of the set.
 ///
 /// In a chain they are the bottom strongly connected components. De Alfaro: Formal Verification of Probabilistic
 /// Systems, 1997.

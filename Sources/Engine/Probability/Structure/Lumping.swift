@@ -1,8 +1,8 @@
 /// The coarsest partition of states in which states of one class have the same choices, up to the classes of their
 /// targets: probabilistic bisimulation (Larsen and Skou 1991). States of one class have the same value.
 ///
-/// Exact fractions are so expensive that it pays to find the classes first. Herman's ring of 11 has 2,048 states in 63
-/// classes.
+/// Exact fractions are so expensive that it pays to find the classes first. For example, Herman's ring with 11
+/// processes has 2,048 states but only 63 classes.
 struct Lumping {
   /// The class of each state. Classes are numbered in the order of their first states.
   private(set) var classes: [Int32]

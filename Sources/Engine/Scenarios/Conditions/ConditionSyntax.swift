@@ -47,7 +47,7 @@ indirect enum ConditionSyntax: CustomStringConvertible {
     }
   }
 
-  /// The description of a literal in which all quoted texts are strings.
+  /// The description of a literal, with all quoted text printed as string literals.
   var withQuotes: String {
     changingLeaves { if case .quoted(let text) = $0 { .name(text.debugDescription) } else { $0 } }.description
   }

@@ -1,9 +1,9 @@
 import DistCheckKernel
 
-/// A condition on a state that a user has typed, as in `phase[rm1] == .aborted || !votes.contains(leader)`.
+/// A state predicate that the user enters as text, such as `phase[rm1] == .aborted || !votes.contains(leader)`.
 ///
-/// Every name and comparison is checked against the type of the state. So if an accepted condition is never true, the
-/// reason is not that it was misread.
+/// Every name and comparison is checked against the type of the state. A condition that cannot be understood is
+/// therefore rejected, instead of silently being false in every state.
 public struct FieldCondition {
   public struct Mistake: Error {
     public var reason: String

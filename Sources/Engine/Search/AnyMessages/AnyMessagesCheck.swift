@@ -283,7 +283,8 @@ final class AnyMessagesCheck {
     var progress = Progress(
       distinctStates: search.exploredStates, generatedStates: generatedStates, depth: search.depth,
       queued: search.queuedStates, elapsed: .now - start, memory: Machine.peakMemory)
-    // This keeps the command from building a guard filter, which the search could not use.
+    // Claim that the transition cache is on, so that the command-line tool does not build a guard filter, which this
+    // search could not use.
     progress.usesTables = true
     onProgress(progress)
   }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckSaturation
 
-/// Looks for an execution of the specification that follows an outline, and confirms a finding.
+/// Looks for a real execution of the specification that follows an `Outline` and reproduces a finding.
 ///
 /// The execution has to send each message when it can, keep a duplicate if it needs the message again, and get rid of
 /// other messages if the network is full. A best-first search finds such a schedule.

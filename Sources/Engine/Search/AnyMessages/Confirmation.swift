@@ -23,7 +23,8 @@ struct Confirmation {
 
   /// Looks for any execution that violates a property or reaches a goal, with an ordinary search of limited size.
   ///
-  /// A saturated search finds the shortest paths first, and those often use duplicates although longer ones need none.
+  /// A saturated search finds the shortest paths first. Those paths often rely on duplicated messages, even when a
+  /// longer path would need no duplicates.
   func trace(deciding property: Int, _ setup: SearchSetup, within time: Duration?, by plainSearch: SearchFunction)
     -> Trace?
   {
@@ -62,7 +63,8 @@ struct Confirmation {
     [FaultKind.loss, .duplication].contains { system.faultLimits?.allowsAnyNumber(of: $0) == false }
   }
 
-  /// An execution over networks that duplicate any number of messages, and perhaps lose and reorder them.
+  /// Looks for an execution that reproduces the finding if the networks may duplicate any number of messages and, if
+  /// `reordering` is true, also lose and reorder them.
   private func moves(to finding: SaturationFinding, reordering: Bool) -> [NetworkMove]? {
     var relaxed = system
     for site in system.layout.networks {

@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckSaturation
 
-/// Takes `NetworkMove`s in the specification as it is written, with its own transports, capacities and fault budget.
+/// Executes `NetworkMove`s in the specification as it is written, with its own transports, capacities and fault budget.
 final class MoveInterpreter {
   let system: TransitionSystem
   let networks: Networks
@@ -28,7 +28,7 @@ final class MoveInterpreter {
     messages.flatMap { message in consumers[Int(message[0])].map { NetworkMove(action: $0, message: message) } }
   }
 
-  /// Returns nil if the move is not enabled, or fails.
+  /// Executes a move in a state, or returns nil if the move is not enabled or has an evaluation error.
   ///
   /// - Parameter messages: The messages in the state.
   func take(_ move: NetworkMove, from state: [UInt64], with messages: [[UInt64]]) -> (
@@ -57,7 +57,7 @@ final class MoveInterpreter {
     unlessFailing { [self] in evaluating { system.isWithinConstraint(networks.core(of: state)) } } ?? false
   }
 
-  /// Whether a state, or the step to it, shows what the saturated search has found.
+  /// Whether a state, or the step that leads to it, reproduces a finding of the saturated search.
   func confirms(_ finding: SaturationFinding, _ state: [UInt64], after previous: [UInt64]?) -> Bool {
     let isFound: () -> Bool
     switch finding.part {

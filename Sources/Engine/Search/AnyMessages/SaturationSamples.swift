@@ -43,7 +43,8 @@ struct SaturationSamples {
       }
   }
 
-  /// Walks through the specification with its real networks, and returns a state that a complete search does not cover.
+  /// Looks for a reachable state that the finished search does not cover, by taking random walks through the
+  /// specification with its real networks.
   func uncoveredState() -> [UInt64]? {
     let interpreter = MoveInterpreter(system, search.networks)
     let scan = SuccessorScan(system)

@@ -3,7 +3,7 @@ import DistCheckSaturation
 import DistCheckSymmetry
 
 extension TransitionSystem {
-  /// Why the system cannot be searched with any number of messages, as far as its types show that.
+  /// The reason why the system cannot be searched with any number of messages, or nil if its types reveal no obstacle.
   package var obstacleToAnyMessages: String? {
     let networks = layout.networks
     if layout.has({ $0 == .processes || $0 == .service }) { return "it has roles or services; try --reduce instead" }
@@ -11,7 +11,8 @@ extension TransitionSystem {
     if networks.isEmpty { return "its state has no Network" }
     if networks.count > Networks.limit { return "its state has more than \(Networks.limit) networks" }
 
-    // Counters are renumbered after each step, which would not reach the messages that are kept outside the state.
+    // Counters are renumbered after each step. This search keeps messages outside the state, so the renumbering would
+    // miss any counters in them.
     if let network = networks.first(where: { $0.list.element.has(\.isCounter) }) {
       return "the messages of `\(network.name)` contain a Counter; use a Bounded number instead"
     }

@@ -1,6 +1,7 @@
 extension BreadthFirstSearch where Store == CompactStore {
   /// Converts this search to one that stores uncompressed states, for when tree compression does not pay off. Returns
-  /// nil, and leaves this search unchanged, if both stores do not fit in memory or the search is stopped meanwhile.
+  /// nil, and leaves this search unchanged, if the two stores do not fit in memory together, or if the search is
+  /// stopped during the conversion.
   ///
   /// The new search takes over the workers, including any unfinished blocks.
   func withUncompressedStates() -> BreadthFirstSearch<FullStore>? {

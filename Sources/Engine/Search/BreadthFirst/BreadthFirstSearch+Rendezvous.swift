@@ -8,8 +8,8 @@ extension BreadthFirstSearch {
   /// - Returns: Whether a rendezvous took place and the workers should continue.
   func rendezvous() -> Bool {
     guard control.pointee.wantsRendezvous || wantsRoom else { return false }
-    // Clear the flag last. This work may request another rendezvous, and the workers would then never take a block
-    // again.
+    // Clear the flag last, because the work below may set it again to request another rendezvous. If the flag stayed
+    // set, the workers would never take another block.
     defer { control.pointee.rendezvous = 0 }
 
     tableSupervisor?.maintain()

@@ -78,7 +78,8 @@ extension BreadthFirstSearch {
     return result
   }
 
-  /// Returns a closure that removes the checkpoint, or nil unless the search has finished or has a final finding.
+  /// Returns a closure that removes the checkpoint, provided that the search has finished or has made a finding that
+  /// ends it. Otherwise returns nil.
   func checkpointRemoval(after result: CheckResult) -> (() -> Void)? {
     guard result.checkpoint != nil, result.diskFailure == nil,
       result.stopReason == nil || !isStopped || hasFinalFinding

@@ -159,8 +159,8 @@ final class LivenessRound<Store: NumberedStore> {
     return rest
   }
 
-  /// Checks each property on a single thread. Several checks run in parallel, as long as they need no more memory than
-  /// the states.
+  /// Checks each property on a single thread. Several checks run in parallel, as long as together they need no more
+  /// memory than the state store uses.
   private func checkIndependently(_ numbers: [Int], _ mostVisits: Int?) {
     let properties = liveness.properties
     let arrayBytes = (numbers.map { properties[$0].automaton.stateCount }.max() ?? 0) * search.store.numberLimit * 4

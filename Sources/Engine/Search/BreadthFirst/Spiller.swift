@@ -89,7 +89,8 @@ final class Spiller {
   /// The read error that made `forEachState` or `forEachFrontierEntry` skip some states, if any.
   var readFailure: FileError? { firstReadFailure.withLock { $0 } }
 
-  /// Calls the body with the packed form of every state on disk that has a label, or with one part of these states.
+  /// Calls the body with the packed form of each state on disk that has the given depth label. The states are divided
+  /// into `parts` shares, and only the share numbered `part` is visited.
   func forEachState(label: UInt64, part: Int, of parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
     do throws(FileError) {
       try store.forEachState(label: label, part: part, of: parts, in: spill, body)

@@ -22,8 +22,8 @@ final class TableSupervisor {
   /// The memory budget for cached transitions. Except in small searches, they may use no more memory than the states.
   private var rowBytes: Int { min(search.bounds.memory / 16, max(48 << 20, store.table.byteCount)) }
 
-  /// The transition cache must never make a search run out of memory, and turning it off needs room for the states in
-  /// both forms.
+  /// Whether the search uses more than a third of its memory limit. The transition cache must never make a search run
+  /// out of memory, and turning the cache off needs room for the states both before and after their conversion.
   private var isMemoryScarce: Bool { search.byteCount > search.bounds.memory / 3 }
   private var lacksMemory: Bool { tables != nil && earlierStatistics?.givenUp == nil && isMemoryScarce }
 
@@ -55,8 +55,8 @@ final class TableSupervisor {
     guard trial.beginLevel(size: size, storedStates: search.storedStates, work: workDone, isTypical: isTypical) else {
       return maintain()
     }
-    // A search for cycles visits states in an order that keeps few rows in the processor's cache, so it is faster
-    // without the transition cache.
+    // A search for cycles is faster without the transition cache. It visits states in such an order that few of the
+    // cached transitions stay in the processor's cache.
     let seeksCycles = search.liveness.map { $0.isWanted && $0.entersCycles } ?? false && !search.isAcyclicSoFar
     if trial.thresholds.use == .auto && (seeksCycles || isMemoryScarce) { return }
     do { try beginTables() } catch {
@@ -109,8 +109,8 @@ final class TableSupervisor {
     return sample
   }
 
-  /// Converts all stored keys for the given transition cache. If the states contain list elements that the cache does
-  /// not know, tries again with its replacement.
+  /// Converts all stored keys to those of the given transition cache. If the states contain list elements that the
+  /// cache does not know, tries again with the cache from `replacement()`.
   private func adopt(_ tables: TransitionTables?) -> Bool {
     guard let tables else { return false }
     guard changeKeys(to: tables) else { return tables.isExhausted && adopt(tables.replacement()) }

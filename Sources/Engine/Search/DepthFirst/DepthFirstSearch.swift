@@ -250,7 +250,8 @@ final class DepthFirstSearch {
     }
   }
 
-  /// The states that lead to a position that was found while the last state of the path was expanded.
+  /// The packed states from an initial state to a position. The position must have been found while expanding the last
+  /// state of `path`.
   private func chain(to position: Position) -> [[UInt64]] {
     switch position {
     case .state(let state, let depth, _), .transition(let state, let depth, _, _):

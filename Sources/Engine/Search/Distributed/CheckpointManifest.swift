@@ -10,7 +10,8 @@ struct CheckpointTotals {
 
 /// The `checkpoint` file of a distributed search (format 4). It lists the part files that hold the states.
 ///
-/// Up to the coverage, its layout is the same as format 3, so `CheckpointHead` can read both.
+/// From the start of the file to the coverage data, the layout is the same as in format 3, so `CheckpointHead` can read
+/// both formats.
 struct CheckpointManifest {
   /// A file to which one rank of one run has appended the states of each level, and the length of its valid content.
   ///

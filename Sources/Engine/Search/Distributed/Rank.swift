@@ -2,7 +2,8 @@ import DistCheckCluster
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Drives one rank's search through the levels, in step with the other ranks. It survives a migration to another store.
+/// Drives one rank's search through the levels, in step with the other ranks. The same object stays in use when the
+/// search migrates to another store.
 final class Rank: SearchPeers {
   let world: Communicator
   let exchange: BatchExchange
@@ -75,7 +76,7 @@ final class Rank: SearchPeers {
     countersOfOthers = world.others.reduce(into: SearchCounters()) { $0.add(all[$1].counters) }
     let total = all.dropFirst().reduce(into: all[0]) { $0.add($1) }
     self.total = total
-    // After a stopped level, the only messages left are requests to stop.
+    // If the search was stopped during this level, discard the remaining messages. They can only be requests to stop.
     if total.stopReason != nil { _ = world.takeMessages() }
     return total
   }

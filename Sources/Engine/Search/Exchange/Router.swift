@@ -2,12 +2,13 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Gathers the successors that other ranks own into batches, for one worker.
+/// Collects one worker's successors that belong to other ranks, and sends them to their owners in batches.
 ///
 /// Most successors are generated again soon, so a cache of recently sent states avoids sending them twice.
 ///
-/// Coverage counts the steps that lead to the next level, and only a state's owner knows its level. So until its answer
-/// arrives, a batch records the action of every step to one of its states. After that, the cache holds the answer.
+/// Coverage counts the steps that lead to the next level, but only the rank that owns a state knows the state's level.
+/// So until the owner answers, a batch records the action of every step that leads to one of its states. After that,
+/// the cache holds the answer.
 final class Router {
   /// A batch that is being filled, or is waiting for its answer.
   private struct Batch {

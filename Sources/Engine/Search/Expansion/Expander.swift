@@ -211,7 +211,8 @@ final class Expander<Store: StateStore> {
   private func checkStopping(sourceCount: Int) {
     while workerState.pointee.source < sourceCount {
       let source = workerState.pointee.source
-      // A step that the guard filter has skipped leaves the state constraint, so it changes the state.
+      // If the guard filter has skipped a step, the state is not idle: such a step leads outside the state constraint,
+      // so it must change the state.
       let isUnchanged = block.successorCounts[source] == 0 || worker.stopping.mayBeStall(source)
       let isIdle = isUnchanged && !(worker.sieve?.skipsStep(of: source) ?? false)
       if isIdle || !workerState.pointee.stopping.isRestricted { evaluateMayStop(in: source, isIdle: isIdle) }

@@ -126,7 +126,8 @@ struct FindingsReport {
     }
   }
 
-  /// The step that the abstract specification does not allow, in the terms of that specification.
+  /// For a violated refinement, the step that the abstract specification does not allow, expressed in terms of that
+  /// specification.
   private func image(of trace: Trace, in property: Int) -> Refinement.Image? {
     guard let refinement = system.properties[property].refinement else { return nil }
     let before = trace.path.choices.isEmpty ? nil : try? trace.path.dropLast().states(in: system).last

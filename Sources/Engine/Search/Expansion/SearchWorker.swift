@@ -34,7 +34,8 @@ final class SearchWorker {
     tabled = TabledExpansion(workspace, samples)
   }
 
-  /// Frees the worker's memory. This is not a `deinit`, because the jump after an evaluation error skips releases.
+  /// Frees the worker's memory. A `deinit` might never run, because an evaluation error exits by a long jump, which can
+  /// leak a reference to the worker.
   func deallocate() {
     workspace.deallocate()
     recovery.state.deallocate()

@@ -2,9 +2,9 @@ import DistCheckKernel
 
 /// Speeds up step properties in specifications with counters, by evaluating them only once per source state.
 ///
-/// For each successor, such a property retakes all steps of the source state, and holds if they all satisfy the
-/// predicate that the specification wrote. So if every step of a source passes, its successors need no further
-/// evaluation.
+/// For each successor, such a property recomputes all steps of the source state, and holds if they all satisfy the
+/// predicate as it is written in the specification. So if every step of a source state passes, its successors need no
+/// further evaluation.
 struct StepScreen: WorkerFeature {
   let workspace: WorkerBlock
   private let steps: JudgedSteps

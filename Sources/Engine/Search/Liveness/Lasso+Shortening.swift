@@ -2,8 +2,8 @@ import DistCheckKernel
 
 extension Lasso {
   /// The shortest lasso contained in this one: a loop between two positions with the same state, and a stem without
-  /// detours. The shortest lasso of the product need not be the shortest for a reader, because the automaton may need
-  /// another iteration of the loop to return to the same automaton state.
+  /// detours. Even the shortest lasso in the product of the system and the automaton can be longer than necessary,
+  /// because the automaton may need another iteration of the loop to return to the same automaton state.
   ///
   /// Each candidate is checked directly against the formula and the fairness conditions. At most a few hundred are
   /// tried, and none once the search is stopped.

@@ -408,8 +408,8 @@ final class ProductSearch<Store: NumberedStore> {
     roots.top.set = sets.union(roots.top.set, set)
   }
 
-  /// In a quick search, stops if the top candidate component is a violation already. Call this only once the mark sets
-  /// of all its states are known.
+  /// In a quick search, stops if the top candidate component already contains a fair and accepting cycle. Call this
+  /// only once the mark sets of all its states are known.
   @inline(__always)
   private func stopIfViolated() {
     if isQuick && sets.isKnownFair(roots.top.set) {
@@ -433,8 +433,8 @@ final class ProductSearch<Store: NumberedStore> {
     live.removeLast(to: first)
   }
 
-  /// Searches a component again in which some strong conditions are enabled but never taken. A behaviour that stays in
-  /// the component is fair only if it avoids the states in which they are enabled.
+  /// Repeats the search of a component in which some strong fairness conditions are enabled but never taken. A
+  /// behaviour that stays in the component is fair only if it avoids the states in which those conditions are enabled.
   private func searchAgain(_ first: Int, without conditions: [UInt64]) {
     let nodes = (first..<live.count).map { live[$0] }
     live.removeLast(to: first)

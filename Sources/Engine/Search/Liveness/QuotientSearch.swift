@@ -3,14 +3,15 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// Looks for fair violations among orbits when fairness applies to each process or message. (Emerson and Sistla,
-/// "Utilizing Symmetry when Model-Checking under Fairness Assumptions: An Automata-Theoretic Approach", 1997.)
+/// Looks for fair behaviours that violate a property, in a symmetry-reduced search in which fairness applies to each
+/// process or message separately. (Emerson and Sistla, "Utilizing Symmetry when Model-Checking under Fairness
+/// Assumptions: An Automata-Theoretic Approach", 1997.)
 ///
 /// An orbit does not show which process took a step. So each component of the quotient is *lifted*: a spanning tree
-/// gives each node one actual state. Every other edge leads to an image of its target's actual state, and the
+/// gives each node one actual state. Each edge outside the tree leads to an image of its target's actual state, and the
 /// permutations of these edges generate a group. The actual component consists of the images of the chosen states under
-/// this group. So it takes a condition somewhere exactly if some chosen state takes an image of that condition, and
-/// likewise for being disabled.
+/// this group. So the actual component takes a fairness condition somewhere if and only if some chosen state takes an
+/// image of that condition. The same holds for the condition being disabled somewhere.
 final class QuotientSearch<Store: NumberedStore> {
   enum Violation {
     case stop(node: Int)

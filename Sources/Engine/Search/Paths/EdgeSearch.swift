@@ -49,7 +49,7 @@ final class EdgeSearch {
     if batch.count == 64 { expandBatch() }
   }
 
-  /// Expands the last states, and frees the memory.
+  /// Expands the states that remain in the batch, and frees the memory.
   func finish() {
     expandBatch()
     packer.deallocate()

@@ -21,7 +21,8 @@ public final class BuildComparison {
   /// The packed states in order of discovery, and their depths.
   private var states: [UInt64] = []
   private var depths: [Int32] = []
-  /// The hashes of those states. A collision omits a state, but the same one in both builds.
+  /// The hashes of the discovered states. A hash collision causes a state to be skipped, but both builds skip the same
+  /// state.
   private var seen: Set<UInt64> = []
 
   public struct Outcome {

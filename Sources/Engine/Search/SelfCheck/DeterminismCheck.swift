@@ -22,8 +22,8 @@ final class DeterminismCheck {
   /// The time budget for evaluating all of the first states.
   private static let firstTime = Duration.microseconds(500)
   private static let keptStates = 16
-  /// How often the first states are evaluated again regardless of time. Several tries are needed, because two orderings
-  /// of a `Set` can begin with the same element by chance.
+  /// The minimum number of times that the first states are re-evaluated, however long that takes. Several tries are
+  /// needed, because two orderings of a `Set` can begin with the same element by chance.
   private static let minimumRepetitions = 5
 
   private let system: TransitionSystem

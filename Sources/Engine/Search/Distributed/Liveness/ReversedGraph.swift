@@ -117,7 +117,8 @@ final class ReversedGraph {
       }
       return nil
     } catch {
-      // An endless evaluation is abandoned only after the search is stopped, and the next exchange reports that stop.
+      // An evaluation that does not terminate is abandoned only after the search has been stopped. The next exchange
+      // between the ranks reports that stop, so there is no error to report here.
       if error.isEndless { return nil }
       let position = Position.state(packedState(recorder.current.state), depth: depth, nil)
       return Findings.FailedEvaluation(part: .property(recorder.current.property), at: position, fault: error)

@@ -22,7 +22,8 @@ final class StepRecorder {
   private let ownership: Ownership
   private let scan: SuccessorScan
   private let packer: StatePacker
-  /// Each worker numbers conditions, labels and valuations independently. The graph uses `own × workers + worker`.
+  /// This worker's index. Each worker numbers conditions, labels and valuations independently, so the graph turns a
+  /// worker's own number n into `n × workers + worker`.
   private let worker: Int
   private let workers: Int
   let conditions: FairnessConditions
