@@ -22,16 +22,16 @@ struct ReductionTrial {
     states = first.isComplete ? first.distinctStates : search(system).distinctStates
   }
 
-  /// Whether partial-order reduction saves at least a tenth of the states. It must, because choosing steps takes time
-  /// and rules out the guard filter.
+  /// Whether partial-order reduction saves at least a tenth of the states. A smaller gain is not worthwhile, because
+  /// choosing steps takes time and rules out the guard filter.
   func pays(_ relation: StepRelation) -> Bool {
     var reduced = system
     reduced.relation = relation
     return lacksRoom || search(reduced).distinctStates * 10 <= states * 9
   }
 
-  /// Whether clearing dead values saves at least 2% of the states. Values tend to die late, so a small gain in the
-  /// first levels is enough.
+  /// Whether clearing dead values saves at least 2% of the states. Values tend to become dead late in a run, so a small
+  /// gain in the first levels of the search is enough.
   func pays(_ values: DeadValues) -> Bool {
     var reduced = system
     reduced.deadValues = values

@@ -100,15 +100,15 @@ struct SampleTask: ModelTask {
     ])
   }
 
-  /// Tries symmetry reduction first if the specification declares interchangeable identities, because quorums of many
-  /// nodes are otherwise out of reach.
+  /// Runs a time-limited search. A long search tries symmetry reduction first if the specification declares
+  /// interchangeable identities, because it could not otherwise get deep enough for many nodes to form a quorum.
   private func search(_ searched: TransitionSystem, for time: Duration) -> CheckResult {
     let end = ContinuousClock.now + time
     var bounds: Bounds { Bounds(maxStates: isLong ? 10_000_000 : 100_000, timeout: max(end - .now, .seconds(1))) }
 
     if isLong, !searched.isSymmetric, !searched.interchangeable.isEmpty, let symmetric = try? searched.symmetric() {
       let result = Checker.search(symmetric, bounds, threads: nil)
-      // The model does not claim to be symmetric, so only a plain search can show that it holds or has an error.
+      // The model is not declared symmetric, so confirm "holds" or an evaluation error with a plain search.
       if result.verdict != .specificationError, result.verdict != .holds { return result }
     }
     return Checker.search(searched, bounds, threads: nil)
@@ -118,7 +118,7 @@ struct SampleTask: ModelTask {
     result.properties.first { $0.verdict == .violated }.map { ($0.name, $0.trace) }
   }
 
-  /// The searchable models whose Boolean constants are most like those of this model, if this model is only proved.
+  /// For an `onlyProved()` model, the searchable models whose Boolean constants are closest to its own.
   private var closestModels: [Model] {
     guard model.isOnlyProved else { return [] }
 
@@ -144,7 +144,8 @@ struct SampleTask: ModelTask {
     let closest = closestModels
     let others = closest.filter { !expectsViolation($0) }
 
-    // If a rule is switched off in its default value, a model that should fail has the same constants as another one.
+    // A model that should fail can have the same constants as one that should not, if the default value of a constant
+    // switches off a rule of the protocol.
     return closest.filter(expectsViolation).contains { failing in
       others.isEmpty || others.contains { $0.constants.map(\.value) == failing.constants.map(\.value) }
     }
@@ -152,8 +153,9 @@ struct SampleTask: ModelTask {
 
   /// Searches within the state constraints of similar models.
   ///
-  /// A model that is only proved has no bounds, so its search soon overflows a network. Any run within another model's
-  /// constraint is still a run of this model. A model that expects a violation is preferred, since it has room for one.
+  /// An `onlyProved()` model has no bounds, so its search soon overflows a network. Any run within another model's
+  /// constraint is still a run of this model. A model that expects a violation is preferred, because its constraint is
+  /// loose enough to reach one.
   private func searchWithBorrowedConstraint(_ searched: TransitionSystem) -> (name: String, trace: Trace?)? {
     let closest = closestModels
     let lenders = closest.first(where: expectsViolation).map { [$0] } ?? closest
@@ -173,7 +175,7 @@ struct SampleTask: ModelTask {
       faultless.actions[index].expand = { _, _, _, _ in -1 }
     }
 
-    // The first constraint may be too tight for the violation, so the others get the time that it leaves.
+    // The first constraint may be too tight to reach the violation, so try the others in the remaining time.
     let end = ContinuousClock.now + .seconds(searchSeconds)
     for lender in lenders where .now < end {
       if let found = violation(of: faultless, within: lender, for: end - .now) { return found }
@@ -192,7 +194,7 @@ struct SampleTask: ModelTask {
     let result = search(searched, for: .seconds(isLong && model.isOnlyProved ? searchSeconds / 2 : searchSeconds))
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
 
-    // A model that is only proved has no bounds, so it is expected to overflow.
+    // An `onlyProved()` model has no bounds, so it is expected to overflow a container.
     if result.verdict == .specificationError, !model.isOnlyProved, let error = result.fault, !error.fault.isEndless {
       let trace: Trace? = error.trace
       let line: JSON = .object([

@@ -44,7 +44,7 @@ struct SimulateTask: ModelTask {
     options.threads = request.threads
     options.checksLiveness = request.checksLiveness ?? true
     options.restarts = request.restarts ?? true
-    // Walks find violations in any order, so they continue until they find the expected one.
+    // Random walks may find another violation first, so keep going until they find the expected one.
     options.awaited =
       switch expectation.outcome {
       case .holds: nil

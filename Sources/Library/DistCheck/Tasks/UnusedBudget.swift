@@ -2,7 +2,8 @@ import DistCheckKernel
 import DistCheckLanguage
 import DistCheckReporting
 
-/// Finds faults that the budget allows but that never happen. A verdict would wrongly seem to cover them.
+/// Finds faults that the budget allows but that never happen. Without a remark about them, users would assume that the
+/// verdict covers these faults.
 struct UnusedBudget {
   let budget: FaultBudget
   let system: TransitionSystem

@@ -1,10 +1,10 @@
 import DistCheckKernel
 
-// A server can crash after a handler's effect, and before the reply has left. The effect and the crash are one step of
-// the search, but they must behave as two.
+// A server can crash after a handler's effect, but before the reply is sent. The search takes the effect and the crash
+// in a single step, which must behave as if they were two.
 
 extension Endpoint {
-  /// The step of a one-step handler without its reply, followed by the crash of its process.
+  /// Builds an action in which a one-step handler runs, and its process then crashes instead of replying.
   ///
   /// - Parameter leavesCopy: Whether the action covers the instances in which a duplicate of the request stays in
   ///   flight.

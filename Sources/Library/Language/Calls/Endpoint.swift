@@ -35,7 +35,7 @@ struct Endpoint<
   @inlinable @inline(__always)
   func address(_ caller: Int, _ target: Int) -> Address { Address(uncheckedOrdinal: target &* 64 &+ caller) }
 
-  /// The request that a receiving instance takes, or nil if the transport cannot deliver that request yet.
+  /// The request that an instance of a receiving action would get, or nil if the transport cannot deliver it yet.
   @inlinable @inline(__always)
   func request(_ receipt: Int, in state: UnsafeRawPointer) -> Envelope<Address, Request>? {
     let index = of(state).pointee.requests.receipt(receipt).index

@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// The requests of one service that are dropped when they become late. `LateRequests` fills it in.
+/// A table of the requests to one service that are dropped once their caller stops waiting for the reply.
+/// `LateRequests` fills in the table.
 @frozen @usableFromInline
 struct InertRequests {
   @usableFromInline var list: RequestList?

@@ -85,8 +85,8 @@ extension Endpoint {
   }
 }
 
-/// A line that waits for a request, and answers it as `Serve` does. Use it for a server that has locals, that crashes, or
-/// of which there are several.
+/// A line that waits for a request, and answers it as `Serve` does. Use it if the server has locals, can crash, or is
+/// one of several servers.
 ///
 /// ```swift
 /// Role(\.replica, crashes: .restarting, daemon: true) {

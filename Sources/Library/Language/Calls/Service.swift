@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// A service that processes `Call` and a server answers. It holds the requests and replies that are in flight.
+/// A service that receives requests from processes through `Call`, and is answered by a server. It holds the requests
+/// and replies that are in flight.
 ///
 /// ```swift
 /// var catalog = Service<Writer, 4, Swap, Bool>(.unordered.losing)
@@ -36,8 +37,8 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
     requireAllSteps()
   }
 
-  /// Restarts the search without the call reduction for this service, if that reduction is on. The reduction skips
-  /// states that code which inspects the messages could notice.
+  /// Restarts the search without the call reduction for this service, if that reduction is on. Code that inspects the
+  /// messages could otherwise miss states, because the reduction skips some.
   @inlinable @inline(__always)
   func requireAllSteps() {
     let mark = replies.transport.raw &>> InertRequests.markShift
@@ -66,9 +67,9 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
     close { sender, _ in sender == caller }
   }
 
-  /// Drops the replies of finished calls, and marks their requests as late so that they get no reply. This is exact,
-  /// because a real caller would recognise late replies by a request number that never repeats. Unlike such numbers, it
-  /// keeps the state finite.
+  /// Drops the replies of finished calls, and marks their requests as late so that they get no reply. This loses no
+  /// behaviour, because a real caller would recognise late replies by a request number that never repeats. Storing such
+  /// numbers would make the state space infinite, whereas a flag keeps it finite.
   @inlinable @inline(__always)
   mutating func abandon(where isOver: (Caller, _ port: UInt8) -> Bool) {
     if replies.contains(where: { isOver($0.caller, $0.port) }) { replies.removeAll { isOver($0.caller, $0.port) } }

@@ -58,7 +58,7 @@ extension Action {
     self = tick()
   }
 
-  /// A fault in which a clock ticks however far ahead it is, and so drifts more than the protocol assumes.
+  /// A fault in which a clock ticks regardless of how far ahead it is, and so drifts more than the protocol assumes.
   @inlinable @inline(__always)
   public init<Kind, let size: Int, let end: Int>(
     _ name: String, drifting path: WritableKeyPath<State, Clocks<Kind, size, end>>, file: String = #fileID,

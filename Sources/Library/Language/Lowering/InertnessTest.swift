@@ -1,7 +1,8 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Tests that certain late requests would have no effect in a state, and fails for the first one that would.
+/// Tests that certain late requests would have no effect in a state. It raises an evaluation error for the first
+/// request that would have an effect.
 @usableFromInline
 final class InertnessTest {
   struct Server {

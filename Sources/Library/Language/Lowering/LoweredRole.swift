@@ -16,7 +16,7 @@ struct LoweredRole {
     /// The index of this thread among the threads of its handler, counted from 0.
     var number: Int = 0
 
-    /// The name of a step, which tells the threads of one handler apart.
+    /// The name of a step, with the thread's number added for every thread of a handler except the first.
     func name(of placed: ProgramGraph.PlacedStep) -> String {
       number == 0 ? placed.name : name(of: placed, inThread: number + 1)
     }

@@ -14,7 +14,7 @@ public enum SpecificationError: Error, Equatable {
   case action(String, SourceLocation, reason: String)
   /// An evaluation error happened while the initial states, the actions or the properties were being set up.
   case fault(EvaluationError)
-  /// A model asks for symmetry, and nothing is declared interchangeable.
+  /// A model asks for symmetry reduction, but no identities are declared interchangeable.
   case nothingInterchangeable
   /// A model sets the fairness of an action that does not exist.
   case noSuchAction(String)
@@ -29,9 +29,9 @@ public enum SpecificationError: Error, Equatable {
   case formula(String, SourceLocation, reason: String)
   /// A constant does not satisfy an assumption.
   case assumption(String, SourceLocation)
-  /// The code of a type in the state fails, for example its `count`.
+  /// The code of a type in the state, such as its `count` property, has an evaluation error.
   case typeFault(type: String, EvaluationError)
-  /// The value that a model gave a constant does not fit another size.
+  /// The value that a model gave a constant cannot be carried over to the specification with other sizes.
   case constant(String, reason: String)
   /// The actions of a fairness group do not match. The location is that of the later action.
   case group(String, actions: String, reason: String, SourceLocation)

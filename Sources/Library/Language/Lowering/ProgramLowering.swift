@@ -51,8 +51,8 @@ struct ProgramLowering {
     }
     let names = roles.flatMap(\.names) + entries.filter { $0.declaration?.isRole != true }.map(\.table.name)
     var pending = roles[...]
-    // The released commit 4f62dfaa lacked the timeouts of calls without `attempts:`. They come last, because its replay
-    // tokens refer to actions by number.
+    // The released commit 4f62dfaa had no timeout actions for calls without `attempts:`. Put those actions last,
+    // because replay tokens from that release refer to actions by number.
     var last: [(role: LoweredRole, action: LoweredRole.RoleAction)] = []
     var crashes = last
     for (var table, declaration) in entries {

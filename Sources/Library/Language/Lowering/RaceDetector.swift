@@ -118,7 +118,7 @@ final class RaceDetector {
 
   // MARK: Learning
 
-  /// The reads found so far, for a checkpoint or another rank.
+  /// The reads found so far, encoded for a checkpoint or for another process of a distributed search.
   var knowledge: [UInt64] {
     get { entries.flatMap { [$0.isComputed] + $0.isRead }.map { $0 ? 1 : 0 } }
     set {

@@ -41,7 +41,7 @@ struct Reflection {
     }
   }
 
-  /// The layout of a state. An evaluation error in the code of one of its types is thrown, too.
+  /// The layout of a state. It also throws if the code of a type in the state has an evaluation error.
   func layoutOfState() throws(SpecificationError) -> Layout {
     let result: Result<Layout, LayoutError>
     do {

@@ -28,7 +28,7 @@ struct RenamedByte {
     }
   }
 
-  /// A body with every combination of its identities, or nil if there are more combinations than the limit.
+  /// Copies of a request body, one for each way to fill in its identities. Nil if there would be more than `limit`.
   static func variants(of body: [UInt8], _ parts: [RenamedByte], atMost limit: Int) -> [[UInt8]]? {
     var bodies = [body]
     for part in parts {

@@ -16,7 +16,7 @@ enum ValueComparison {
     if declared == false { return false }
     if let collection = type as? any ComparableCollection.Type { return collection.haveEqualElements(left, right) }
 
-    // Objects, and system types such as `URL`, keep their contents to themselves.
+    // The contents of class instances, and of system types such as `URL`, are opaque.
     let module = String(reflecting: type).prefix { $0 != "." }
     let isSystemType = ["Swift", "Foundation", "FoundationEssentials"].contains(module)
     switch MetadataKind(of: type) {

@@ -1,15 +1,20 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Merges the private steps of a program with calls, and lets the search skip covered states.
+/// Reduces the search of a program with calls, by merging private steps and skipping covered states.
 ///
-/// The reduction starts with the assumption that nothing observes the processes or their messages. Each time that the
-/// search disproves an assumption, the reduction does less, and the search starts again.
+/// A step is private if no other thread or property can observe it. A state is covered if another state differs from it
+/// only by having extra late requests or by having used fewer faults. See Documentation/Engine/MergedCalls.md.
+///
+/// The reduction starts with the assumption that nothing observes the processes or their messages. Whenever the search
+/// disproves an assumption, it restarts with a weaker reduction.
 final class CallReduction: CallReducing {
   struct Settings {
     var merges: Bool
     var covers: Bool
-    /// Whether to serve late requests without effect at once, and which of them have turned out to have an effect.
+    /// Whether to serve late requests that have no effect as early as possible. A request is late if its caller no
+    /// longer waits for the reply. `refutedShapes` lists the kinds of request that turned out to have an effect after
+    /// all.
     var drains: Bool
     var refutedShapes: Set<RequestShape> = []
     /// Whether to give up if the plain search, which can use the transition cache, is probably faster.
@@ -24,7 +29,7 @@ final class CallReduction: CallReducing {
     var hasSetters: Bool = SourceTraits.hasSetters
   }
 
-  /// The reduction as one search uses it.
+  /// The parts of the reduction that are built for one search, and replaced when the search restarts.
   private struct Attempt {
     let rules: MergeRules
     let merger: StepMerger
@@ -54,7 +59,7 @@ final class CallReduction: CallReducing {
     forbiddenState = PagedMemory(byteCount: programs.layout.stride, sparse: true, largePages: false)
     forbiddenState?.forbid(first: programs.layout.stride)
 
-    // Privacy probes rely on a read of this memory trapping, so test that it does.
+    // Privacy probes work only if reading this memory traps, so check that it does.
     let isReadable = forbiddenState.map { memory in unlessFailing { memory.base.load(as: UInt8.self) } != nil }
     if isReadable != false { giveUp(because: "memory protection is not available on this system") }
   }
@@ -105,7 +110,7 @@ final class CallReduction: CallReducing {
     }
   }
 
-  /// The system with marks in its services, so that an inspection of their messages fails.
+  /// A copy of the system whose services are marked, so that any code that inspects their messages fails.
   private func marked(_ system: TransitionSystem) -> TransitionSystem {
     let channels = MergeRules(programs, system, settings).channels
     let fields = channels.map(\.service.site.field)
@@ -128,7 +133,7 @@ final class CallReduction: CallReducing {
     reduced.initialStates = leavingEndlessEvaluations(after: .seconds(5)) {
       rules.system.initialStates.map { start(from: $0, attempt).state }
     }
-    // A value that only traces show must not count as an observation.
+    // Drop the `Show` values. They appear only in traces, so their reads must not count as observations.
     reduced.views = []
 
     let preferred = attempt.priority.actions
@@ -203,8 +208,9 @@ final class CallReduction: CallReducing {
 
   // MARK: Learning
 
-  /// Takes a few random walks, which find most observations long before a search does. They also show which steps are
-  /// not worth trying, and which lines merged steps skip. None of this affects the verdict.
+  /// Runs a few random walks, which find most of the code that observes processes or messages long before a search
+  /// would. They also show which steps are not worth trying to merge, and which lines merged steps skip. None of this
+  /// affects the verdict.
   ///
   /// - Returns: False if the attempt has to be replaced.
   private func survivesWalks(_ attempt: Attempt) -> Bool {
@@ -234,7 +240,8 @@ final class CallReduction: CallReducing {
     return true
   }
 
-  /// Chooses the late requests that have no effect in any state of some random walks. The search tests all other states.
+  /// Chooses the late requests to serve early, which are those that have no effect in any state of a few random walks.
+  /// The search then repeats this test in the states that it reaches.
   private func chooseDrain(_ attempt: Attempt) -> RequestDrain? {
     let channels = attempt.rules.channels.filter(\.hasLateRequests)
     guard settings.merges, settings.drains, !channels.isEmpty else { return nil }
@@ -345,7 +352,7 @@ final class CallReduction: CallReducing {
     result.facts.callNotes = notes
     guard let attempt else { return }
 
-    // The invariant of the monitor comes last, but before the check for deadlocks.
+    // Remove the monitor's internal invariant from the results. It is the last invariant, before the deadlock check.
     if let index = result.properties.lastIndex(where: { $0.kind == .always }) { result.properties.remove(at: index) }
     result.facts.coveredFields = coveredFields(attempt.rules)
     result.facts.hasServedRequestsEarly = attempt.merger.records.contains { $0.hasDrained }

@@ -23,7 +23,8 @@ final class ChoicePriority {
   }
 
   private let choices: UnsafeMutableBufferPointer<Choice>
-  /// For each thread, the bit mask of the lines whose choices have priority. Only the walks before a search change it.
+  /// For each thread, the bit mask of the lines whose choices have priority. It changes only during the random walks
+  /// that precede a search.
   private let lines: UnsafeMutableBufferPointer<UInt64>
   private let threads: UnsafeBufferPointer<MergedThread>
   private let merger: StepMerger
@@ -54,12 +55,12 @@ final class ChoicePriority {
     return false
   }
 
-  /// Takes the priority from the choices that the walks have not tested.
+  /// Removes the priority of every choice that the random walks before the search never reached, and so never tested.
   func endLearning() {
     for choice in choices where !choice.wasReached { demote(choice) }
   }
 
-  /// Tests that the pending choices of a state deserve their priority.
+  /// Checks that each choice at which a thread is waiting still meets the conditions for having priority.
   func check(_ state: UnsafeRawPointer) {
     for (index, choice) in choices.enumerated() where hasPriority(thread: choice.thread, line: choice.line) {
       for process in 0..<threads[choice.thread].processCount

@@ -3,8 +3,9 @@ import DistCheckRuntime
 
 /// Recognises programs in which reducing calls saves too few states to make up for the loss of the transition cache.
 ///
-/// Most states of such a program lie inside quorum calls whose replies cannot be merged. The estimate uses walks with fixed
-/// seeds and no clock, and never affects a verdict. In doubt it keeps the reduction, which costs a small factor at worst.
+/// Most states of such a program are in the middle of quorum calls whose replies cannot be merged. The estimate uses
+/// random walks with fixed seeds, does not depend on timing, and never affects a verdict. If the result is unclear, the
+/// reduction stays on, which at worst slows the search by a small factor.
 struct GainEstimate {
   /// The reduction should at least halve the number of states.
   private static let leastGain: Double = 2
@@ -13,15 +14,15 @@ struct GainEstimate {
   let merger: StepMerger
   let origins: [StepMerger.Origin]
 
-  /// The name of a quorum call that prevents a gain, or nil if the reduction may pay.
+  /// The name of a quorum call that keeps the reduction from saving enough states, or nil if it may be worthwhile.
   func obstacle() -> String? {
     let calls = rules.channels.flatMap(\.service.calls)
     let quorums = calls.filter { $0.call?.isToAll == true && !$0.ignoresOrder }
     guard !quorums.isEmpty, !rules.channels.contains(where: \.duplicates), let counts = unlessFailing(countSteps)
     else { return nil }
 
-    // A quorum call has a state for each combination of its messages. Merging its sending saves only one of these states,
-    // whereas merging its replies saves a factor for each target.
+    // A quorum call has a state for each combination of its messages. Merging the step that sends the requests saves
+    // only one of these states, whereas merging the replies divides their number by a factor for each target.
     var saved = counts.merged
     for call in calls where call.call?.isToAll == true {
       saved[rules.actions(of: call)[0]] = 0
@@ -38,7 +39,8 @@ struct GainEstimate {
     return gain < Self.leastGain ? quorums.first { counts.separate[rules.actions(of: $0)[1]] > 0 }?.name : nil
   }
 
-  /// How often some walks take each action. Nil if they meet a crash or a timeout, after which covering can save much.
+  /// Counts how often a few random walks take each action, as a separate step and as a merged one. Returns nil if a
+  /// crash or a timeout is ever enabled, because skipping covered states can then save many states.
   private func countSteps() -> (separate: [Int], merged: [Int])? {
     let system = rules.system
     let scan = SuccessorScan(system)

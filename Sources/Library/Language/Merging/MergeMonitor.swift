@@ -45,8 +45,8 @@ final class MergeMonitor {
   private let stepProperties: UnsafeBufferPointer<Closure>
   private let constraint: Closure
   private let mayStop: Closure
-  /// The actions that the deadlock test tries. The list is empty if no step is optional, because the search then
-  /// reaches every deadlock.
+  /// The actions that the deadlock test tries. The list is empty if no step needs a late request or a limited fault,
+  /// because the search then reaches every deadlock.
   private let moves: UnsafeBufferPointer<Move>
   // These keep the contexts of the closures alive.
   private let system: TransitionSystem
@@ -86,7 +86,7 @@ final class MergeMonitor {
       lasting: rules.faultCounts.isEmpty && !rules.channels.contains(where: \.hasLateRequests) ? [] : moves)
   }
 
-  /// Whether the specification has asked a question about its processes that the rules do not know.
+  /// Whether the specification has made a query, such as `isAt`, that was not known when the merge rules were built.
   var hasNewObservations: Bool { versions.contains { $0.current.pointee != $0.assumed } }
 
   /// - Returns: Whether the state is within the state constraint, so that its steps matter.
@@ -102,7 +102,8 @@ final class MergeMonitor {
     return true
   }
 
-  /// Whether the state has steps, and all of them are optional. The search itself checks a state without steps.
+  /// Whether the state has enabled steps, but all of them need a late request or a fault that a skipped state may lack.
+  /// The search itself checks states that have no steps at all.
   private func hasOnlyOptionalSteps(_ state: UnsafeRawPointer) -> Bool {
     var hasSteps = false
     for move in moves {

@@ -5,7 +5,7 @@ import DistCheckRuntime
 ///
 /// Documentation/Engine/MergedCalls.md gives the argument for each rule.
 struct MergeRules {
-  /// A service or a method whose messages may be merged and covered.
+  /// A service or a method for which the search may merge steps and skip covered states.
   struct Channel {
     /// The index in `ProgramLowering.services`.
     let number: Int
@@ -13,12 +13,14 @@ struct MergeRules {
     let requests: RequestList
     let replies: ReplyList
 
-    /// The mark that makes an inspection of the messages fail. Channels that share a mark are given up together.
+    /// The mark that makes code fail if it inspects the messages. If that happens, the search stops reducing every
+    /// channel that has the same mark.
     var mark: UInt8 { UInt8(number % 7 + 1) }
     var keepsOrder: Bool { service.transports.contains(where: \.isFIFO) }
     var duplicates: Bool { service.transports.contains(where: \.duplicates) }
     var hasLateRequests: Bool { service.hasLateRequests || duplicates }
-    /// The marks that a request needs to be served early. On an open FIFO connection, any request can block others.
+    /// The flags that a request must have before it can be served early. On a FIFO transport its connection must be
+    /// closed, because on an open connection any request can block others.
     var drainableMarks: UInt8 { RequestList.lateMark | (keepsOrder ? RequestList.endMark : 0) }
   }
 
@@ -64,8 +66,8 @@ struct MergeRules {
 
   func isCovered(_ channel: Channel) -> Bool { settings.covers && !channel.keepsOrder }
 
-  /// Whether an action loses messages whose callers can all time out for free. Such a message might as well stay in
-  /// flight, and never arrive.
+  /// Whether an action loses messages whose callers can all time out without using up a fault budget. Such a message
+  /// might as well stay in flight, and never arrive.
   func isNeedlessLoss(_ action: Int) -> Bool {
     guard programs.losses.contains(action), let index = channel(ofAction: action) else { return false }
     let policies = channels[index].service.calls.compactMap(\.call?.policy)
@@ -143,7 +145,7 @@ struct MergeRules {
   }
 
   /// Whether a timeout can depend on this thread through a chain of calls that is too long to follow. The thread then
-  /// counts as stalled even at a private step, which makes the timeout free.
+  /// counts as stalled even at a private step, so the timeout does not count as a fault.
   private func endsLongChain(_ thread: LoweredRole.Thread) -> Bool {
     func serves(_ thread: LoweredRole.Thread, _ services: Set<Int>) -> Bool {
       thread.graph.steps.compactMap(\.step.answered?.offset).contains(where: services.contains)
@@ -224,7 +226,8 @@ struct MergeRules {
 
     let threads = programs.roles.flatMap { role in role.threads.map { (role: role, thread: $0) } }
     return threads.enumerated().flatMap { index, own -> [ChoicePriority.Choice] in
-      // A merged `Reply` relies on the caller's timeout in the state before it, which a priority would disable.
+      // Merging a `Reply` is correct only if the search can take the caller's timeout in the state before the reply. A
+      // choice with priority would prevent that.
       guard !own.thread.isHandler, !endsLongChain(own.thread) else { return [] }
 
       let steps = own.thread.graph.steps.filter { $0.isAlternative || $0.step.choiceProbe != nil }.map(\.step)

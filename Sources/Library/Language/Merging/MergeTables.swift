@@ -24,7 +24,7 @@ struct MergedReceipt {
   let timeout: MergedStep?
   /// Whether the timeout may be moved before the server's step, provided that it is private.
   let canTimeOutEarly: Bool
-  /// Whether the caller never does better by ignoring this reply and taking that of another target.
+  /// Whether the caller can reach nothing new by ignoring this reply and accepting another target's reply instead.
   let needsNoChoice: Bool
   /// Whether this reply can end the call, and so prevent another target's crash before its reply. False if a late request
   /// and an ordinary crash can replace that step; see `CallReduction.Settings.splitsCrashes`.
@@ -83,8 +83,8 @@ struct MergedService {
   let loss: Closure?
   /// Whether a state with more late requests of this service covers one with fewer.
   let isCovered: Bool
-  /// The significant bits of a state outside the messages, outside the requests and the fault counts, and outside the
-  /// requests alone.
+  /// Three masks of a state's significant bits. The first leaves out the messages, the second leaves out the requests
+  /// and the fault counts, and the third leaves out only the requests.
   let outsideMessages: UnsafeBufferPointer<UInt64>
   let outsideOptions: UnsafeBufferPointer<UInt64>
   let outsideRequests: UnsafeBufferPointer<UInt64>

@@ -10,7 +10,7 @@ extension Normalizer {
   private static func mayHaveGaps(_ sites: UnsafeBufferPointer<CounterSite>, in state: UnsafeRawPointer) -> Bool {
     var values: UInt64 = 1
     for site in sites {
-      // Finding out whether a site holds a counter is the costly part, and is needless for a known value.
+      // Checking whether a site really holds a counter is expensive, so skip it if the value was already seen.
       let byte = UInt64(state.load(fromByteOffset: site.offset, as: UInt8.self))
       guard values >> byte & 1 == 0, site.value(in: state) != 0 else { continue }
       if byte >= 64 { return true }

@@ -60,7 +60,8 @@ struct ProbeFrame<State: ~Copyable, Process> {
     isEnabled(state.pointee, me.pointee, choice)
   }
 
-  /// Stores a result, so that the optimiser keeps the reads that it depends on. There is room for a state and 32 bytes.
+  /// Stores a result, so that the optimiser cannot remove the reads that produced it. The buffer is 32 bytes larger
+  /// than a state.
   @inlinable @inline(__always)
   func keep<Result>(_ result: Result) { value.assumingMemoryBound(to: Result.self).initialize(to: result) }
 }

@@ -20,7 +20,7 @@ struct ProbeRun {
   var arguments: PrivacyProbe.Arguments
   var hasPassed: Bool = false
 
-  /// Runs the probe under a guard of its own, which does not allocate.
+  /// Runs the probe inside its own `ce_guard`, which catches failures without allocating memory.
   mutating func outcome() -> Outcome {
     var fault = ce_fault()
     let kind = withUnsafeMutablePointer(to: &self) { run in

@@ -19,7 +19,7 @@ final class RequestDrain {
     let marks: UInt8
     /// The servers that are not faults.
     let servers: UnsafeBufferPointer<Server>
-    /// All servers, without the fault budget and the renumbering of counters.
+    /// All servers, as raw actions that neither apply the fault budget nor renumber counters.
     let rawServers: UnsafeBufferPointer<(action: Int, expand: Closure)>
 
     func matches(_ request: UnsafePointer<UInt8>) -> Bool {
@@ -43,10 +43,10 @@ final class RequestDrain {
   }
 
   let entries: UnsafeBufferPointer<Entry>
-  /// For each action, whether it has taken a probe. Threads never clear these flags.
+  /// For each action, whether it has accepted a trial request. Threads never clear these flags.
   let hasTakenProbe: UnsafeMutableBufferPointer<Bool>
   private let shapes: [RequestShape]
-  /// For each shape, whether a probe has shown an effect. Threads never clear these flags.
+  /// For each request shape, whether a trial request has had an effect. Threads never clear these flags.
   private let hasEffect: UnsafeMutableBufferPointer<Bool>
   private let counters: UnsafeBufferPointer<Normalizer.CounterSite>
   private let limit: RequestProbeLimit
@@ -101,7 +101,7 @@ final class RequestDrain {
     }
   }
 
-  /// Doubles all ranks, because the counter of a request can lie between any two counters of the state.
+  /// Doubles every counter, to leave gaps for a request's counter, which can lie between any two counters of the state.
   ///
   /// - Returns: A value above all counters.
   private func spreadCounters(of state: UnsafeRawPointer, in copy: UnsafeMutableRawPointer) -> Int {
@@ -114,7 +114,8 @@ final class RequestDrain {
     return highest + 1
   }
 
-  /// Makes each request of a shape in turn the only one in flight, and tries all servers on it.
+  /// Whether no request of this shape has any effect. It puts each request in flight on its own, and runs every server
+  /// on it.
   private func isInert(
     _ entry: Entry, upTo highest: Int, _ before: UnsafeMutableRawPointer, _ after: UnsafeMutableRawPointer
   ) -> Bool {

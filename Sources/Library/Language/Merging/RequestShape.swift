@@ -17,7 +17,8 @@ struct RequestShape: Hashable {
   /// The number of a method's targets, or of a service's callers. A server sees nothing else of an address.
   let addressCount: Int
 
-  /// An estimate of the number of probes in each state. A state with one counter needs four values in the request.
+  /// An estimate of the number of trial requests per state. If the request has a counter, the estimate assumes that the
+  /// state has one counter too, so that four values have to be tried.
   var cost: Int { bodies.count * addressCount * (counter == nil ? 1 : 4) }
 
   /// The shapes of the late requests in some states. Requests on open FIFO connections are left out.

@@ -3,9 +3,10 @@ import DistCheckKernel
 
 /// Evaluates an invariant or a goal for the lines that merged steps have skipped.
 ///
-/// A thread may not have taken its latest merged steps yet, and a property that asks `isAt` could see that. So the property
-/// is also evaluated with the threads at every combination of those lines. Some combinations may be unreachable. If one
-/// of them makes a difference, the property's questions become binding, and the search starts again.
+/// In the unreduced system, a thread might not have taken its latest merged steps yet, and a property that calls `isAt`
+/// could observe that. So the property is also evaluated with the threads at every combination of the skipped lines.
+/// Some combinations may be unreachable. If one of them changes the result, the search restarts, and no longer merges
+/// steps that affect the property's queries.
 final class SkippedLineCheck {
   /// The context for one evaluation of the property, which is passed to the C callback of `ce_guard`.
   private struct Evaluation {

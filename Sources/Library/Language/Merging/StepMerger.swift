@@ -58,7 +58,8 @@ final class StepMerger {
   let stateSize: Int
   /// Whether a merged step may add to `earlierClasses`. During a search, all states have to be checked for the same lines.
   @exclusivity(unchecked) var isLearning: Bool = true
-  /// The late requests to serve at once. They are chosen after the walks, and before the search.
+  /// The late requests to serve as early as possible, because they have no effect. `CallReduction` chooses them after
+  /// its preliminary random walks, and before the search.
   @exclusivity(unchecked) var drained: UnsafeBufferPointer<RequestDrain.Entry> = .init(start: nil, count: 0)
   let services: UnsafeBufferPointer<MergedService>
   private let stepProperties: UnsafeBufferPointer<Closure>
@@ -105,7 +106,7 @@ final class StepMerger {
     guard constraint.holds(state) else { return }
 
     working(on: state, choices) { work in
-      // No timeout can be moved before the initial state.
+      // Merging a reply relies on the caller timing out in an earlier state, but an initial state has none before it.
       work.takesReplies = false
       for index in threads.indices {
         for process in 0..<threads[index].processCount { run(threads.baseAddress! + index, process, &work) }
@@ -171,7 +172,7 @@ final class StepMerger {
   private func working(
     on state: UnsafeMutableRawPointer, _ choices: UnsafeMutablePointer<[Path.Choice]>?, _ body: (inout Work) -> Void
   ) {
-    // Each part has its own allocation, because only small ones are on the stack.
+    // Allocate each buffer separately, because only small allocations go on the stack.
     withScratch(stateSize) { next in
       withScratch(meSize) { me in
         withScratch(stateSize + 32) { value in
@@ -209,7 +210,8 @@ final class StepMerger {
     }
   }
 
-  /// Lets the caller take a new reply, if the search also covers the executions in which the caller never takes it.
+  /// Merges the caller's receipt of a new reply into the current step. It does so only if the search still explores an
+  /// equivalent of the executions in which the caller never receives that reply.
   ///
   /// - Parameter canBeOmitted: Whether the server has changed nothing. If such a reply is never taken, the server might
   ///   as well not have served the request.
@@ -238,8 +240,8 @@ final class StepMerger {
       return !canBeLost
     }
 
-    // A private timeout has the same result just before the server's step, where the search takes it anyway. If it
-    // costs nothing, it also stands for the timeout after a lost reply.
+    // A private timeout has the same result just before the server's step, where the search takes it anyway. If the
+    // fault budget does not limit timeouts, that earlier timeout also represents the one after a lost reply.
     return receipt.canTimeOutEarly && (hasFreeTimeouts || !canBeLost)
       && attempt(timeout, process, thread, process, value: work.value, work)
   }
@@ -288,7 +290,8 @@ final class StepMerger {
     return run.outcome()
   }
 
-  /// `makeLargest()` depends on all other counters, although it does not read them.
+  /// Whether a step has created a new counter value with `makeLargest()`. Such a value depends on all other counters,
+  /// although the step does not read them.
   private func hasFreshCounter(_ state: UnsafeRawPointer) -> Bool {
     guard let counters else { return false }
     let bytes = state.assumingMemoryBound(to: UInt8.self)
@@ -336,7 +339,7 @@ final class StepMerger {
 
   // MARK: Late requests
 
-  /// Serves the matching late requests, as far as some server can take them now.
+  /// Serves each matching late request that some server can accept in the current state.
   private func drain(_ entry: RequestDrain.Entry, _ work: inout Work) {
     let list = entry.service.requests
     var index = 0

@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-// Like the initialisers of `Action`, each of these spells out the closure that expands a state.
+// Like the initialisers of `Action`, each function here has its own copy of the closure that computes a state's
+// successors.
 
 /// One atomic step of a program. Other processes can take steps before or after it, but not during it.
 ///

@@ -42,7 +42,8 @@ struct TestedBranch {
 }
 
 extension Me {
-  /// Fails if a condition reads a local that it is not known to read. The search learns the read, and starts again.
+  /// Fails if a condition reads a local that is missing from its list of known reads. The search then adds the local to
+  /// the list, and restarts.
   @inlinable @inline(__always)
   func noteRead(at offset: Int) {
     guard let reads = conditionReads, place != Self.nowhere, let isKnown = reads.pointee.isKnown else { return }

@@ -85,7 +85,7 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
     }
   }
 
-  /// The locals, with this thread's values of those that are ``PerRequest``.
+  /// A copy of the locals in which each ``PerRequest`` local has this thread's value.
   @inlinable @inline(__always)
   var localsOfRequest: Locals {
     check(.max)

@@ -21,7 +21,7 @@ struct RoleTable {
   @usableFromInline let deadLocals = Self.zeros(UInt64.self, count: mostThreads * mostLines)
   /// The size of each local, indexed by its offset.
   @usableFromInline let sizes = Self.zeros(Int.self, count: 64)
-  /// The bytes of the locals with their defaults, and for each byte whether a crash leaves it alone.
+  /// The default values of the locals, as bytes. `isDurable` says for each byte whether it survives a crash.
   @usableFromInline let defaults: UnsafeMutablePointer<UInt8>
   @usableFromInline let isDurable: UnsafeMutablePointer<UInt8>
   /// The locals that each process has after a crash, stored consecutively.

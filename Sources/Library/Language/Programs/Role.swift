@@ -75,8 +75,8 @@ public func Role<State, Kind, let size: Int, Locals>(
 /// A role with its types erased.
 @usableFromInline
 final class RoleDeclaration {
-  /// Builds the system's `mayStop` from the specification's own predicate and the one that the other roles have built
-  /// so far.
+  /// Builds the system's `mayStop` from the specification's own predicate and the combined predicate of the roles that
+  /// were processed earlier.
   @usableFromInline
   typealias Stopping = (_ own: @escaping (UnsafeRawPointer) -> Bool, _ others: ((UnsafeRawPointer) -> Bool)?) -> (
     UnsafeRawPointer

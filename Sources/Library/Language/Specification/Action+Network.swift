@@ -178,7 +178,7 @@ extension ActionTable {
     networkOffset = network.offset
   }
 
-  /// An optional action with an instance for each message of a network.
+  /// An action with an instance for each message of a network. It is not a mistake if the action is never enabled.
   @inlinable @inline(__always)
   init<State, let capacity: Int, Message: ValueMessage>(
     _ name: String, _ file: String, _ line: Int, _ fault: FaultKind?,

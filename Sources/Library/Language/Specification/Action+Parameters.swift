@@ -147,8 +147,8 @@ public protocol Choosable {
   /// The element in a slot, or nil if the slot offers no choice.
   func choice(at index: Int) -> Choice?
 
-  // The versions of `choiceCount` and `choice(at:)` that an action with `each:` calls. They let a sealed network
-  // distinguish such an action from code that reads the messages.
+  // The versions of `choiceCount` and `choice(at:)` that an action with `each:` calls. An analysis can seal a network
+  // to detect code that reads its messages, and these versions let it tell such an action apart from that code.
   var _instanceCount: Int { get }
   func _argument(of instance: Int) -> Choice?
   static var _isNetwork: Bool { get }
@@ -233,8 +233,8 @@ extension Action {
   ) {
     let choices = ValueIdentity<Elements.Choice>()
 
-    // The first parameter is the least significant digit of the ordinal. The second ranges over the size of the largest
-    // container.
+    // The first parameter is the least significant digit of the ordinal. The second is a slot index, whose range is the
+    // size of the largest container.
     table = ActionTable(
       name: name, location: SourceLocation(file: file, line: line),
       expand: { source, buffer, first, limit in

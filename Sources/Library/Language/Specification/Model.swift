@@ -284,7 +284,7 @@ public struct Expectation: Equatable {
       return []
     }
 
-    // A search with any number of messages finds neither deadlocks nor full networks.
+    // A search with any number of messages in flight cannot detect deadlocks or network overflows.
     if outcome == .deadlocks || outcome == .fails, result.holds, result.facts.coreCount != nil { return [] }
 
     // The command evaluates quantities after the search, so only the counts can be compared here.

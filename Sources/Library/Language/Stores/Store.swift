@@ -16,7 +16,7 @@ public struct Store<Key: Finite, let keys: Int, Value: BitwiseCopyable & Equatab
   /// The method that programs call.
   public var api: Method<Single, capacity, StoreRequest<Key, Value>, StoreReply<Value>>
   @usableFromInline var entries = Map<Key, keys, StoreEntry<Value>>(StoreEntry())
-  /// The entries before their last change, if reads can be stale.
+  /// Each key's entry as it was before its last change. It is kept only if reads can be stale.
   @usableFromInline var previous = Map<Key, keys, StoreEntry<Value>?>(nil)
   @usableFromInline let staleReads: Bool
 

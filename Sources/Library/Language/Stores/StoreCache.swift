@@ -12,7 +12,7 @@ public struct StoreCache<Key: Finite, let keys: Int, Value: BitwiseCopyable>: Bi
   @usableFromInline var phase: WatchPhase = .needsList
   /// The revision of the store that the cache reflects. The watch continues after this revision.
   public var revision: Counter = Counter()
-  /// Whether the first list has arrived from the store.
+  /// Whether the first snapshot of the store's entries has arrived.
   public var isSynced: Bool = false
 
   @inlinable @inline(__always)

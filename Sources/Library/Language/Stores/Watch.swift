@@ -6,9 +6,9 @@ import DistCheckKernel
 /// ```swift
 /// Watch("informer", \.cluster, into: \.pods) { s, me, event in me.queue.insert(event.key) }
 /// ```
-/// The watch first lists the store, and then receives its changes in order, with arbitrary delays. If its revision is
-/// compacted, the watch lists the store again and misses the events in between. `listed` runs after each list, and
-/// receives the previous cache.
+/// The watch first lists the store's entries, and then receives the changes in order, with arbitrary delays. If the
+/// store has already discarded (compacted) the changes that the watch needs next, the watch lists the entries again and
+/// misses the events in between. `listed` runs after each listing, and receives the previous cache.
 @inlinable @inline(__always)
 public func Watch<State, Identity, Locals, Key, let keys: Int, Value, let capacity: Int, let history: Int>(
   _ name: String, _ path: KeyPath<State, WatchedStore<Key, keys, Value, capacity, history>>,

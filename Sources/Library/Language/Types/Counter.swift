@@ -34,8 +34,8 @@ public struct CounterOf<Kind>: BitwiseCopyable, Comparable {
     self = Self(raw: Int(raw) < firstFreshCounter ? UInt8(truncatingIfNeeded: firstFreshCounter) : raw &+ 1)
   }
 
-  // There is deliberately no increment. As an alias of `makeLargest`, it would hide bugs in which two processes compute
-  // the same number.
+  // There is deliberately no increment operator. If it were an alias of `makeLargest`, it would hide bugs in which two
+  // processes compute the same number.
   @available(
     *, unavailable,
     message: """
