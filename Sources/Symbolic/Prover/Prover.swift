@@ -39,8 +39,8 @@ public struct Prover {
     /// The solver gave no answer in time, for this action.
     case unanswered(action: String)
     case untranslatable(reason: String, line: Int?)
-    /// The time ran out first. `shownSteps` is the number of steps that had been shown to preserve the property,
-    /// assuming all the claims that had not been dropped.
+    /// The time ran out before the proof finished. `shownSteps` is the number of steps that had been shown to preserve
+    /// the property, assuming all the claims that had not been dropped.
     case open(shownSteps: Int)
 
     var isProved: Bool { if case .proved = self { true } else { false } }
@@ -59,7 +59,7 @@ public struct Prover {
     public var properties: [(name: String, isStrengthening: Bool, outcome: Outcome)] = []
     /// A finding for each element of `properties`.
     package var findings: [Finding] = []
-    /// Further assumptions and bounds of the verdicts, as sentences for the report.
+    /// Further assumptions and bounds that the verdicts depend on, as sentences for the report.
     package var notes: [String] = []
     /// Invariants that the proof needs and the specification lacks, as Swift source.
     public var found: [String] = []

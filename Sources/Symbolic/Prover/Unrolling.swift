@@ -1,7 +1,7 @@
 import DistCheckFormulas
 
-/// Several consecutive steps. Assuming that an invariant has held in the last k states is stronger than assuming it in
-/// one.
+/// The formulas for several consecutive steps, for k-induction. Assuming that an invariant held in the last k states
+/// gives a stronger premise than assuming that it held only in the last state.
 ///
 /// A separate search has to check the first states of each run. (k-induction: Sheeran, Singh, Stålmarck, "Checking
 /// Safety Properties Using Induction and a SAT-Solver", 2000.)

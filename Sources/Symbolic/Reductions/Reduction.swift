@@ -39,8 +39,8 @@ package struct Reduction {
 
   private static func obstacleToDeadValues(in translation: TranslatedSystem, mayStopAnywhere: Bool) -> String? {
     let system = translation.system
-    // Roles reset their own locals. Counters and views change a state after each step, which the formulas do not
-    // describe.
+    // Roles already reset their own local variables. With counters or a view, the search modifies the state after each
+    // step, and the formulas do not describe that modification.
     guard !system.layout.has({ $0.isCounter || $0 == .processes || $0 == .service }), system.abstractView == nil else {
       return "dead values are not removed in a specification with roles, services, counters or a view"
     }

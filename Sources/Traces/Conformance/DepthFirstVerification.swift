@@ -193,8 +193,8 @@ public final class DepthFirstVerification {
 
   typealias Line = (choices: ArraySlice<Path.Choice>, hidden: Int)
 
-  /// Returns the behaviour that leads to a state at a position: the index of the tracker's state in which it begins,
-  /// and the steps of each line, of which the first `hidden` are hidden.
+  /// Returns the behaviour that leads to a state at a position. `start` is the index of the tracker's state in which
+  /// the behaviour begins. `lines` has the steps of each log line, and how many of its leading steps are unlogged.
   func behaviour(to position: Int, _ index: Int) -> (start: Int, lines: [Line])? {
     let all = origins(to: position, index)
     let first = all.first.map { (Int($0.position), Int($0.index)) } ?? (position, index)

@@ -1,5 +1,4 @@
-/// The orders in which the events of a log may have happened, as a graph of positions with the events that can come
-/// next at each.
+/// The possible orders of a log's events, represented as a graph whose nodes are positions and whose edges are events.
 ///
 /// A position is a number; position 0 is the beginning.
 public protocol EventOrder: AnyObject {

@@ -5,7 +5,8 @@ extension LogTracker {
   /// Follows a line from one state, and adds to `target` up to `limit` resulting states that violate no property.
   ///
   /// - Parameter body: Called with the steps that lead to each new state.
-  /// - Returns: Whether a step that matches violates a property or fails, and whether there may be more states.
+  /// - Returns: `isBroken` is true if a matching step violates a property or fails. `isCut` is true if there may be
+  ///   more states than were added.
   func follow(
     _ observation: Observation, from state: [UInt64], into target: StateSet, limit: Int,
     _ body: @escaping (_ steps: [Path.Choice], _ hidden: Int) -> Void

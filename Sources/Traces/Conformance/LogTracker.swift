@@ -5,8 +5,8 @@ import DistCheckRuntime
 /// line.
 ///
 /// The log is rejected at the line after which that set is empty. A state is left out only if no allowed step leads to
-/// it. So a rejected log is not a behaviour of the specification, provided that the mapping says no more than the log
-/// does. An accepted log is always a behaviour.
+/// it. So a rejected log is not a behaviour of the specification, provided that the mapping imposes no constraints
+/// beyond what the log records. An accepted log is always a behaviour.
 ///
 /// The state constraint only bounds a search, so it is ignored here. Invariants and step properties are evaluated in
 /// every state and for every step. A behaviour that breaks one is marked and followed further. The log violates the
@@ -179,11 +179,11 @@ public final class LogTracker {
     return found
   }
 
-  /// Makes new sets merge the states that differ only by a permutation of identities of these kinds. Identities whose
-  /// bits are set in `named` are never permuted.
+  /// Enables symmetry reduction for state sets that are created from now on. Those sets merge states that differ only
+  /// by a permutation of identities of the given kinds. Identities whose bits are set in `named` are never permuted.
   ///
-  /// This is sound if no remaining line distinguishes the unnamed identities, since a line then matches one such state
-  /// exactly if it fits the other. The specification declares which kinds are interchangeable.
+  /// This is sound if no remaining line distinguishes the unnamed identities, since a line then matches either all of
+  /// the merged states or none of them. The specification declares which kinds are interchangeable.
   public func mergeStates(upTo kinds: [(kind: Layout.IdentityKind, named: UInt64)]) {
     merging = StateMerging(system.layout, kinds) ?? merging
   }
@@ -491,7 +491,8 @@ public final class LogTracker {
 
   /// Adds the states that hidden steps lead to, level by level.
   ///
-  /// - Returns: Whether it finished, rather than being stopped or finding too many states, and any evaluation error.
+  /// - Returns: A flag that is false if the work was stopped or found too many states, and an evaluation error if one
+  ///   occurred.
   func addHidden(to set: StateSet) -> (Bool, Fault?) {
     var fault: Fault?
     // The states that the last level has added, or has reached again without violating a property.

@@ -353,8 +353,8 @@ extension [StateField] {
 }
 
 extension TransitionSystem {
-  /// Whether an action without parameters has only one instance. The loss and the replay of a message have no
-  /// parameters, but one instance for each message.
+  /// Whether an action has no parameters and only one instance. The first does not imply the second: the actions that
+  /// lose or replay a message have no parameters, but have one instance for each message.
   package func hasOneInstance(_ action: ActionTable) -> Bool {
     initialStates.prefix(1).allSatisfy { state in
       unlessFailing { action.instanceCount(state) == 1 && action.arguments(state, 0).isEmpty } == true

@@ -8,8 +8,8 @@ import DistCheckStateSpace
 import DistCheckSystem
 import Synchronization
 
-/// Model-based testing of one implementation. It runs the scenarios and counterexamples, a tour and random walks, until
-/// a run fails.
+/// Model-based testing of one implementation. A campaign runs the scenarios and counterexamples, a tour of the model's
+/// transitions, and random walks. It stops when a run fails.
 package final class Campaign {
   /// The source of a planned run: a scenario, or a model that is expected to have a counterexample.
   package struct Source {
@@ -54,8 +54,8 @@ package final class Campaign {
 
   package func isStopped() -> Bool { isStopped(grace: .zero) }
 
-  /// Whether to stop waiting for a reply. A request that is pending when the time is up gets a grace period, in which
-  /// it is answered or turns out to hang.
+  /// Whether to stop waiting for a reply. A request that is pending when the time is up gets a grace period, to find
+  /// out whether the driver replies or hangs.
   package func givesUpWaiting() -> Bool { isStopped(grace: .milliseconds(5500)) }
 
   private func isStopped(grace: Duration) -> Bool {

@@ -14,8 +14,10 @@ final class LeafCoverage {
 
   /// Creates empty coverage for the type that a decoder reads.
   ///
-  /// - Parameter isContent: Whether the container of this value already counts as its leaf.
-  /// - Parameter enclosing: The pooled types around this value. A type that contains itself is a single leaf there.
+  /// - Parameter isContent: Whether this value is inside a container that already counts as a leaf. If so, the value
+  ///   itself does not count as one.
+  /// - Parameter enclosing: The pooled (interned) types that enclose this value. They stop the recursion for a type
+  ///   that contains itself, whose nested occurrence counts as a single leaf.
   init(_ whole: PlainDecoder, isContent: Bool = false, inside enclosing: [PooledType] = []) {
     let decoder = sequence(first: whole) { $0.parts[0] }.first { $0.form != .hidden && $0.form != .wrapper }!
     self.decoder = decoder

@@ -31,7 +31,7 @@ final class ModelJudge: Judge {
   private let hasMapOfStructs: Bool
   private let results: ResultCheck
   private var initial: Int = 0
-  /// The initial state of the current run, once a comparison has needed it.
+  /// The initial state of the current run as JSON, cached when a comparison first needs it.
   private var initialJSON: JSON?
   /// The notes of the replies, keyed by the tracker's line numbers.
   @exclusivity(unchecked) private var notes: [Int: [String]] = [:]

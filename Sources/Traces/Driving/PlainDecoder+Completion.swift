@@ -10,7 +10,7 @@ extension PlainDecoder {
     return parts.indices.filter { !present.contains($0) }
   }
 
-  /// Whether a reply can omit a struct from a map in this type.
+  /// Whether this type is or contains a map of structs, whose entries a reply may omit.
   var hasMapOfStructs: Bool {
     form == .map && isStruct || (form == .record || form == .hidden) && parts.contains { $0?.hasMapOfStructs == true }
   }

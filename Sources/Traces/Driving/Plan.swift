@@ -16,7 +16,7 @@ package final class Step: Sendable {
 
   /// Creates a request for an action with the given arguments.
   ///
-  /// - Parameter verbatim: The text of the arguments, if `JSON` cannot hold their numbers.
+  /// - Parameter verbatim: The original text of the arguments, if they contain an integer that is too large for `JSON`.
   init(_ action: String, _ arguments: [JSON], isFault: Bool = false, verbatim: String? = nil) {
     self.isFault = isFault
     self.action = action
@@ -117,7 +117,7 @@ extension TransitionSystem {
     initialStates.firstIndex { layout.value(at: $0).agrees(with: json) }
   }
 
-  /// The initial state and example arguments for each action, which a few random walks collect.
+  /// The initial state, and example arguments for each action. The examples come from a few random walks.
   package var exampleRequests: JSON {
     var found: [String: JSON] = [:]
     var random = RandomSource(seed: 0, walk: 0)
@@ -143,7 +143,8 @@ extension TransitionSystem {
     ])
   }
 
-  /// The name of the placeholder action in a thin specification, whose real steps are listed by the driver.
+  /// The name of the placeholder action in a thin specification. Such a specification has only properties, and the
+  /// driver lists the possible steps.
   package static let driverSteps: String = "the driver's steps"
   var isThin: Bool { actions.contains { $0.name == Self.driverSteps } }
 }

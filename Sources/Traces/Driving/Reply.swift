@@ -29,8 +29,8 @@ final class Reply {
 
   /// The reply's `note` and `result` fields, formatted for display in a trace.
   @exclusivity(unchecked) var notes: [String] = []
-  /// Whether the first reply had the keys `error` and `refused`. If so, a serializer writes them in every reply, even
-  /// when they are empty.
+  /// Whether the first reply had the keys `error` and `refused`. If so, the driver's serializer is assumed to write
+  /// these keys in every reply, even when their values are empty.
   @exclusivity(unchecked) private var usualKeys: (error: Bool, refused: Bool)?
 
   /// The token of each member of the reply, or nil if the member is absent or has a serializer's zero value. `other` is

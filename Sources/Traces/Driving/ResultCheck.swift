@@ -51,7 +51,7 @@ final class ResultCheck {
     .failed(.init(code: Status.notASpecification.rawValue, message: "Returns(\"\(result.action)\"): \(reason)"))
   }
 
-  /// Prepares `agrees` for the step that the code has taken.
+  /// Prepares for a call to `agrees`, which checks the result of the step that the implementation has taken.
   ///
   /// - Returns: Whether there is something to compare.
   func expect(_ step: Step, asked: Step) throws(Halt) -> Bool {

@@ -1,5 +1,5 @@
-/// A consistency model, identified by its name in the command and its output. `Tests/Oracles/consistency.py --lattice`
-/// lists the names.
+/// A consistency model, identified by the name that is used on the command line and in the output.
+/// `Tests/Oracles/consistency.py --lattice` lists the names.
 public struct ConsistencyModel: Hashable, Sendable {
   public var name: String
 

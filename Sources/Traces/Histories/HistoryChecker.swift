@@ -91,7 +91,7 @@ final class HistoryChecker {
     return .unknown(history.damage.question.reason)
   }
 
-  /// The anomalies that no damage to the file can explain.
+  /// The anomalies that cannot be explained by damaged or missing lines in the file.
   func confirmedAnomalies(_ isStopped: () -> Bool) -> AnomalyList {
     guard history.damage.needsConfirmation else { return anomalies(isStopped) }
     return reliableParts.last?.checker.anomalies(isStopped) ?? AnomalyList()

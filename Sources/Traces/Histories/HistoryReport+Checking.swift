@@ -141,7 +141,8 @@ extension HistoryReport {
 
   /// Adds the relevant anomalies to the report, and marks any undecided model that forbids one of them as violated.
   ///
-  /// - Parameter doubted: The models that a gap leaves open. The anomalies that they forbid are equally doubtful.
+  /// - Parameter doubted: The models that are inconclusive because part of the file was not checked. The anomalies that
+  ///   they forbid are equally uncertain, and are left out.
   private mutating func take(_ list: AnomalyList, sparing doubted: [ConsistencyModel]) {
     let whole = Lattice.models(of: history)
     anomalies = list.all.filter { anomaly in

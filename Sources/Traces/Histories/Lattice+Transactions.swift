@@ -1,5 +1,6 @@
 extension Lattice {
-  /// Isolation levels. The order of the transactions of a process counts only where a name says so, as in Adya 1999.
+  /// The isolation levels for transactions. As in Adya 1999, a level constrains the order of one process's transactions
+  /// only if its name says so, as `strong-session-serializable` does.
   public static let transactions = Lattice([
     Entry(
       "strict-serializable", "strict serializability", "Papadimitriou 1979; Herlihy, Wing 1990",

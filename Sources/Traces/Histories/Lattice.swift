@@ -1,8 +1,8 @@
 /// A set of consistency models and the implications between them.
 ///
-/// Names and definitions are those of `Tests/Oracles/consistency.py`, which tries every order, and whose `--lattice`
-/// prints the same implications. One model implies another only if that follows transitively from the listed
-/// implications.
+/// The names and definitions match those in `Tests/Oracles/consistency.py`, a brute-force checker that tries every
+/// order. Its `--lattice` option prints the same implications. One model implies another only if that follows
+/// transitively from the listed implications.
 public struct Lattice: Sendable {
   public struct Entry: Sendable {
     public var model: ConsistencyModel

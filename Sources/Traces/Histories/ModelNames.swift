@@ -87,8 +87,8 @@ struct DerivedModel {
       absence("fractured-read", of: ["fractured-read"], clearOf: ["G-single"]),
     ]
 
-  /// The models that each forbid one kind of dependency cycle. As in Elle, a kind includes its special cases, and
-  /// `-realtime` includes `-process`.
+  /// The models that each forbid one kind of dependency cycle. As in Elle, forbidding a kind also forbids its special
+  /// cases, and a `-realtime` model also forbids the corresponding `-process` cycles.
   private static let cycles: [Self] = {
     let single = ["lost-update", "G-single"]
     let classes = [

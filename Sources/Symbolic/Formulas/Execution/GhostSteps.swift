@@ -71,8 +71,8 @@ package struct GhostSteps {
     let suspects = ghosts.filter { inputs.contains($0.isErased) }
     guard !suspects.isEmpty else { return nil }
 
-    // A ghost may be erased only if storing it makes the step fail. So an overflow of one ghost does not affect the
-    // others.
+    // The solver may erase a ghost field only if the step fails when that field is stored. So when one ghost field
+    // overflows, the others are still stored.
     var conditions = [erased.isEnabled, terms.not(exact.isEnabled)]
     conditions += ghosts.filter { !inputs.contains($0.isErased) }.map { terms.not($0.isErased) }
     for ghost in suspects where suspects.count > 1 {

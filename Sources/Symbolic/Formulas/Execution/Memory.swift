@@ -11,7 +11,7 @@ struct Memory {
     return (Int((address - 1 << 60) >> 32), Int(address & 0xFFFF_FFFF))
   }
 
-  /// The region that contains an address, or that is just before or after it.
+  /// The region that an address points into, even if the address is slightly outside the region's bounds.
   static func region(near address: UInt64) -> Int? { region(at: address &+ 1 << 31)?.number }
 
   subscript(region: Int) -> [Term]? {

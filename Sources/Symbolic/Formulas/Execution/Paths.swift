@@ -1,8 +1,9 @@
 /// A path through a function, up to a block.
 struct CodePath {
   var block = 0
-  /// The path's sort key. It has the head's position and the iteration number for each enclosing loop, followed by the
-  /// block's position. Paths are executed in this order, so all paths to a block arrive before the block is executed.
+  /// The path's sort key. For each enclosing loop, it holds the position of the loop header and the iteration number.
+  /// The position of the current block comes last. Paths are executed in this order, so all paths to a block arrive
+  /// before the block is executed.
   var position: [Int] = [0]
   var condition: PathCondition
   var memory: Memory

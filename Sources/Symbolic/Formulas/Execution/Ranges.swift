@@ -95,7 +95,7 @@ struct Ranges {
     }
 
     if let range = self[term] {
-      // Round the new lower bound up, so that it stays a multiple of the stride away from the old one.
+      // Round the new lower bound up, so that its distance from the old bound is a multiple of the stride.
       if result.step > 1, range.low > result.low {
         let rest = (range.low - result.low) % result.step
         let (low, isBeyond) = range.low.addingReportingOverflow(rest == 0 ? 0 : result.step - rest)

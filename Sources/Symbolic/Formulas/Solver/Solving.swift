@@ -18,8 +18,8 @@ package final class Solving {
     self.milliseconds = milliseconds
     text = SMTText(terms)
     if keepsTranscript { transcript = "(set-logic QF_BV)\n" }
-    // Only queries have a time limit. If a `push` timed out, the assertions after it would become permanent
-    // assumptions.
+    // Set no global time limit here, since each query sets its own. If a `push` timed out, the assertions after it
+    // would become permanent assumptions.
     send("(set-logic QF_BV)\n")
   }
 

@@ -19,7 +19,8 @@ package final class NativeCode {
 
   deinit { result.deallocate() }
 
-  /// An evaluation error. Many states here are unreachable, so nothing is printed about it.
+  /// An evaluation error in the specification's code. It is not printed, because many of the states that are tested are
+  /// unreachable.
   package struct Failure: Error {}
 
   /// Runs `body`, and throws if the specification's code has an evaluation error.

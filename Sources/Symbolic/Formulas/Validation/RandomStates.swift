@@ -45,7 +45,7 @@ package struct RandomStates {
           let low = ranges[number].low
           let high = ranges[number].high
           values[number] = high - low == .max ? random.next() : low + random.next() % (high - low + 1)
-          // A wide random number is rarely small, so favour small values explicitly.
+          // A number drawn from a wide range is rarely small, so favour small values explicitly.
           if high > 64, random.below(2) == 0 { values[number] = max(low, values[number] % 8) }
         }
       }

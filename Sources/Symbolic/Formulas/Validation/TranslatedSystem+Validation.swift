@@ -31,7 +31,7 @@ extension TranslatedSystem {
 
   /// Finds an action that can access invalid memory in a state that satisfies a premise.
   ///
-  /// - Parameter isStrict: Whether an action also counts if the solver gives no answer.
+  /// - Parameter isStrict: Whether to also report an action if the solver cannot decide whether the access is possible.
   package func strayAccess(where premise: Term, isStrict: Bool = false) -> Gap? {
     let premise = terms.and(premise, formulas.state.isOrdered)
     for action in system.actions.indices {

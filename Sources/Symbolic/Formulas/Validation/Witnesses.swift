@@ -1,7 +1,8 @@
 /// States that enable each action and take each branch of the code, chosen by the solver.
 ///
-/// Reached and random states miss a guard that is true in only one state in thousands, and so also all the code that it
-/// protects. (As in concolic testing: Godefroid, Klarlund and Sen, "DART: Directed Automated Random Testing", 2005.)
+/// If a guard is true in only one state in thousands, samples of reachable and random states are unlikely to satisfy
+/// it, so the code behind the guard would go untested. (As in concolic testing: Godefroid, Klarlund and Sen, "DART:
+/// Directed Automated Random Testing", 2005.)
 struct Witnesses {
   private(set) var states: [[UInt64]] = []
   /// The parts with a branch that none of the states takes, but that the solver could not prove unreachable.

@@ -9,7 +9,7 @@ struct Atom {
     /// States that a majority of nodes satisfies a condition. In a three-node model, its negation often just means "at
     /// most one".
     case majority
-    /// A majority satisfies one of two conditions.
+    /// States that a majority of nodes each satisfy at least one of two conditions.
     case pair
     /// Counts, sums and most constants. In a small model, these are more often true by chance than by design.
     case arithmetic
@@ -27,8 +27,8 @@ struct Atom {
   var term: ([Int], [Term]) -> Term
   /// Whether the atom is independent of the state.
   var isStatic = false
-  /// In a membership test, the index of the placeholder for the element. It gets no quantifier of its own, because
-  /// `isEmpty` already expresses that.
+  /// In a membership test, the index of the placeholder for the element. No atom is built by quantifying over this
+  /// placeholder, because `!isEmpty` already says that some element exists.
   var elementHole: Int?
 
   func of(_ kind: Kind) -> Atom {

@@ -16,8 +16,9 @@ struct Rows {
 
 /// Finds a small set of bit positions such that every row differs from a target row in at least one of them.
 ///
-/// It solves the problem for a few rows. It then adds the row that is nearest to the target among those that the
-/// solution misses, and repeats. (An implicit hitting set: Moreno-Centeno and Karp, 2013.)
+/// The algorithm first solves the problem for a few rows. Among the rows that this solution does not distinguish from
+/// the target, it then adds the one most similar to the target, and solves the problem again. (An implicit hitting set:
+/// Moreno-Centeno and Karp, 2013.)
 final class HittingSet {
   let target: [UInt64]
   private let rows: Rows

@@ -2,11 +2,12 @@ import DistCheckFormulas
 
 /// Finds quantified lemmas that make a set of goals inductive.
 ///
-/// The solver gives a counterexample to induction: a step that breaks a goal or a lemma. The simplest lemma that
-/// excludes the state before the step, and no reachable sample, is added. If no lemma of the language excludes that
-/// state, then none may exclude the state after it, and the lemmas that do are dropped. If that happens to a goal,
-/// another language is tried. (Schultz, Dardik and Tripakis, "Plain and Simple Inductive Invariant Inference for
-/// Distributed Protocols in TLA+", 2022.)
+/// The solver gives a counterexample to induction: a step that breaks a goal or a lemma. Inference adds the simplest
+/// lemma that is false in the state before that step, but true in all sampled reachable states. If the current language
+/// (the limits on the form of lemmas) has no such lemma, the state after the step must be allowed too, so the lemmas
+/// that are false in it are dropped. If there is no such lemma and the step breaks a goal, the next language is tried
+/// instead. (Schultz, Dardik and Tripakis, "Plain and Simple Inductive Invariant Inference for Distributed Protocols in
+/// TLA+", 2022.)
 final class Inference {
   enum Outcome {
     case found([Lemma])

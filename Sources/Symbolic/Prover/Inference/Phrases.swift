@@ -82,8 +82,8 @@ struct Phrases {
     return count > 2 || sorts.allSatisfy { $0.layout.identity?.count ?? 0 <= 2 }
   }
 
-  /// The values of a type whose values are named individually instead of quantified over, such as `.red` or `true`. Nil
-  /// for other types.
+  /// The source text of each value of a type, such as `.red` or `true`, if lemmas name those values individually
+  /// instead of quantifying over them. Nil for other types.
   static func cases(of layout: Layout) -> [String]? {
     guard case .ordinal(let values) = layout.kind else { return nil }
     let texts = values.compactMap { value -> String? in

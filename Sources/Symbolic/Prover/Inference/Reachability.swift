@@ -125,8 +125,8 @@ final class Reachability {
     return nil
   }
 
-  /// Widens a cube as far as possible while no step from the frame enters it. The last query must have shown this for
-  /// the original cube.
+  /// Widens a cube by dropping literals, as long as no step from the frame can enter the cube. The solver's last query
+  /// must have shown that no such step enters the original cube.
   private func generalized(_ cube: Cube, in frame: Int) throws(Stopped) -> Cube {
     var cube = core(of: cube)
     for literal in cube where cube.contains(where: { $0.value == literal.value }) {

@@ -2,10 +2,10 @@ import DistCheckFormulas
 
 /// Finds the simplest lemma that is true in a given set of states, and false in one other state.
 ///
-/// A *template* is a list of variables. A state and a value for each variable give a *row*: the truth of every atom. A
-/// clause is false in one row and true in all others if it has, for each other row, an atom in which the two differ. So
-/// the clause is a hitting set. (Separation: Koenig et al., "First-Order Quantified Separators", 2020. Rows of samples:
-/// Yao et al., "DistAI", 2021.)
+/// A *template* is a list of variables. A state and a value for each variable give a *row*: the truth value of every
+/// atom. To be false in one target row and true in all other rows, a clause must contain, for each other row, an atom
+/// whose value there differs from its value in the target row. So finding the clause is a hitting set problem.
+/// (Separation: Koenig et al., "First-Order Quantified Separators", 2020. Rows of samples: Yao et al., "DistAI", 2021.)
 final class Separation {
   /// Limits on the size and form of the lemmas to search for.
   struct Language {
@@ -172,7 +172,8 @@ final class Separation {
     return template.representatives.map { template.row(truths, $0) }
       .filter { !template.rows.contains($0) && seen.insert($0).inserted }
       .map { row in
-        // An atom that is true in the row would be negated in the lemma.
+        // Leave out negated majorities, unless the language allows arithmetic. An atom that is true in this row would
+        // be negated in the lemma.
         let excluded =
           language.kinds.contains(.arithmetic)
           ? [] : template.majorities.filter { row[$0 >> 6] >> UInt64($0 & 63) & 1 == 1 }

@@ -39,7 +39,8 @@ struct SourceText {
 
     // If a type has several aliases, use the first one that needs no qualification.
     aliases.sort { !$0.name.contains(".") && $1.name.contains(".") }
-    // Without an alias, an identity is named as the source spells it, so that a lemma fits every size.
+    // If an `ID` type has no alias, write its size as the name of the generic parameter, as the source does. A lemma is
+    // then valid Swift for every model size.
     for part in source.split(separator: "ID<").dropFirst() {
       let arguments = part.prefix { $0 != ">" }.filter { $0 != " " }.split(separator: ",")
       guard arguments.count == 2, let size = sizes[String(arguments[1])] else { continue }

@@ -12,8 +12,8 @@ import DistCheckKernel
 /// So they are bisimilar. (Yorav and Grumberg, "Static Analysis for State-Space Reductions Preserving Temporal Logics",
 /// 2004; van de Pol and Timmer, "State Space Reduction of Linear Processes Using Control Flow Reconstruction", 2009.)
 ///
-/// A field that records history is read by a property forever. Once no step reads or changes it any more, it is
-/// replaced by the least value for which all properties give the same results.
+/// A field that records history never becomes dead, because a property keeps reading it. Once no step reads or changes
+/// such a field any more, its value is replaced by the smallest value for which all properties give the same results.
 struct DeadFieldAnalysis {
   private typealias Diagram = DecisionDiagrams.Diagram
   private typealias Influence = GateBounds.Influence

@@ -59,12 +59,12 @@ struct DeadValueAnalysis {
   }
 
   /// Finds out which messages are dead in which states. A message is dead if it can be received, receiving it changes
-  /// nothing, and no steps lead to a state in which that is no longer true. Messages with stale terms and answered
-  /// requests are examples.
+  /// nothing, and both remain true after any further steps. Examples are a message with a stale term, and a request
+  /// that has already been answered.
   ///
-  /// The state without the message is a successor of the one with it, and can take all of its other steps. So a search
-  /// misses nothing if it receives the message at once. (Confluent silent steps: Groote and van de Pol, "State Space
-  /// Reduction Using Partial τ-Confluence", 2000.)
+  /// Receiving a dead message leads to the same state without that message, in which all other steps are still
+  /// possible. So a search misses nothing if it receives the message immediately. (Confluent silent steps: Groote and
+  /// van de Pol, "State Space Reduction Using Partial τ-Confluence", 2000.)
   ///
   /// - Returns: Nil if the analysis is abandoned.
   private static func liveMessages(

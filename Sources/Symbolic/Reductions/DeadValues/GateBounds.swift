@@ -73,8 +73,8 @@ final class GateBounds {
       both(truth(of: test), yes, effort: effort), both(truth(of: !test), no, effort: effort), effort: effort)
   }
 
-  /// The inputs under which gates can change when some chosen inputs get other values. (Tiwari and others, "Complete
-  /// Information Flow Tracking from the Gates Up", 2009.)
+  /// Computes, for each gate, the input values under which changing a chosen set of inputs can change the gate's
+  /// output. (Tiwari and others, "Complete Information Flow Tracking from the Gates Up", 2009.)
   struct Influence {
     private let bounds: GateBounds
     /// The result for each node, or nil if the node depends on the chosen inputs and has not been computed yet.

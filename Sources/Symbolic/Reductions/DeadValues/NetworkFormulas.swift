@@ -41,8 +41,9 @@ struct NetworkFormulas {
     isIdle = try Self.isIdle(single, without: empty, network, translation)
   }
 
-  /// The name of a part of the specification that inspects the network, if there is one. Inspecting fails when the
-  /// transport is sealed, so a part that does not inspect it has the same formulas with and without the seal.
+  /// The name of a part of the specification that inspects the network, if there is one. To detect this, each part is
+  /// translated twice: with and without a `seal` flag on the network's transport, which makes any inspection fail. A
+  /// part that does not inspect the network has the same formulas both times.
   ///
   /// `mayStop` may inspect the network, because it is never evaluated while a message can be received.
   private static func reader(of network: Layout.NetworkSite, _ translation: TranslatedSystem) throws(Untranslatable)
@@ -62,7 +63,7 @@ struct NetworkFormulas {
     let next = formulas.newState(named: "next \(network.transport)")
     /// Whether the code that `translate` translates inspects the network's contents.
     ///
-    /// - Parameter translate: Receives the state, and a next state.
+    /// - Parameter translate: Translates the code, given the bytes of the states before and after a step.
     func looks(_ translate: ([Term], [Term]) throws(Untranslatable) -> [Term]) throws(Untranslatable) -> Bool {
       let (first, second) = try executor.comparing(open, sealing(open)) { state throws(Untranslatable) in
         try translate(state, state == open ? next.bytes : sealing(next.bytes))
@@ -143,8 +144,8 @@ struct NetworkFormulas {
 }
 
 extension Terms {
-  /// Whether a byte differs from an old byte in the masked bits. The comparison is made for each path through the code,
-  /// so that a path which leaves the byte unchanged needs none.
+  /// Whether a byte differs from an old byte in the masked bits. Each path through the code is compared separately, so
+  /// that the formula needs no comparison for a path that leaves the byte unchanged.
   func difference(of new: Term, to old: Term, under mask: Term) -> Term {
     var known: [Term: Term] = [old: isFalse]
     func difference(_ term: Term, depth: Int) -> Term {

@@ -98,8 +98,8 @@ struct SystemCircuit {
     return (0..<64).reversed().filter { possible >> UInt64($0) & 1 == 1 }
   }
 
-  /// The Boolean variable that a byte equals or negates, if there is one. An optional records whether it is nil in this
-  /// way.
+  /// The Boolean variable that a byte equals or negates, if there is one. For example, an optional uses such a byte to
+  /// record whether it is nil.
   private static func flag(in byte: Term, _ terms: Terms) -> (variable: Int, isNegated: Bool)? {
     var uses = BitUses(terms)
     uses.add(byte)
@@ -162,7 +162,7 @@ struct SystemCircuit {
   ///
   /// - Parameters:
   ///   - goal: A diagram over inputs that are in `places`, and inputs that no step changes.
-  ///   - isTaken: For each step, the states in which it counts.
+  ///   - isTaken: For each step, the states in which the step is considered.
   /// - Returns: All states if the computation is abandoned.
   func closure(of goal: Diagram, by isTaken: [Diagram], _ bounds: GateBounds, givesUp: () -> Bool) -> Diagram {
     let diagrams = bounds.diagrams

@@ -22,8 +22,8 @@ struct StateValues {
   let parts: StateParts
   private(set) var atoms: [Atom] = []
   private var numbers: [[[UInt8]: Int]] = []
-  /// The table of pairs. For each value of a tracked atom, it has one bit set per other atom, with the values that can
-  /// occur together with it.
+  /// The table of which pairs of values can occur together. For each value of a tracked atom, it has one bit set for
+  /// each other atom, containing that atom's compatible values.
   private var rows: [UInt64] = []
   private var offsets: [Int] = []
   /// For each atom, the number of times that pairs involving it were added.

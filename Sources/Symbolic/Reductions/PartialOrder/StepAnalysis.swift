@@ -50,8 +50,9 @@ public struct StepAnalysis {
     return try analysis.findRelation { _ in [] }
   }
 
-  /// Finds the relation. A search chooses its steps in the states that it stores, which need not occur in any
-  /// execution. So the relation has to hold for all values of the fields that the search resets or replaces.
+  /// Computes the dependency relation. A search chooses steps based on the states that it stores. It may have reset or
+  /// replaced fields in those states, so they need not occur in any real execution. The relation must therefore hold
+  /// for all values of those fields.
   ///
   /// - Parameter deadBytes: Returns the bytes of the dead fields, given a validated translation.
   mutating func findRelation(deadBytes: (TranslatedSystem) throws(Obstacle) -> Set<Int>) throws(Obstacle)
@@ -227,7 +228,8 @@ public struct StepAnalysis {
 
   /// The ways in which a step can change a predicate that depends only on the given bits.
   ///
-  /// - Parameter predicate: The predicate's number if it is compiled code, which allows the solver to be asked.
+  /// - Parameter predicate: The number of the predicate, if it is compiled code. The solver is used as a fallback only
+  ///   if this number is given.
   private mutating func effect(
     _ number: Int, on holds: @escaping (UnsafeRawPointer) -> Bool, _ bits: PartBits, predicate: Int? = nil
   ) -> StepProbe.Effect {

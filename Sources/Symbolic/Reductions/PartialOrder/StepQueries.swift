@@ -2,7 +2,8 @@ import DistCheckFormulas
 
 /// Asks an SMT solver whether two steps depend on each other, when there are too many states to try.
 ///
-/// Both orders of the two steps are formulas over a state, the states after one step, and the state after both.
+/// Each order of the two steps is expressed as a formula over symbolic states: the starting state, the state after one
+/// of the steps, and the state after both.
 final class StepQueries {
   private let formulas: SystemFormulas
   private let isStopped: () -> Bool

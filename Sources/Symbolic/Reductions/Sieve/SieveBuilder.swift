@@ -88,7 +88,8 @@ package struct SieveBuilder {
     try blaster.bits(of: term, maxGates: Self.maxGates)[0]
   }
 
-  /// Adds the gates that the outputs need to the filter. Throws if the number of new gates exceeds the budget `gates`.
+  /// Extends the guard filter with the gates that the outputs need. Throws if the number of new gates exceeds the
+  /// budget `gates`.
   private mutating func afford(_ outputs: [Literal], gates: Double) throws(Untranslatable) {
     let new = circuit.cone(of: outputs, without: used.contains)
     guard Double(new.count) <= gates else { throw Untranslatable(Reason.tooLarge, kind: .limit) }
@@ -160,8 +161,8 @@ package struct SieveBuilder {
       }
       add(successor.isCovered, inSource: inSource(successor.isCovered))
       add(try literal(formulas.isFalse(system.isWithinConstraint, in: successor.bytes)))
-      // A source state has already been checked: it satisfies the invariants, and any goal that it reaches is no longer
-      // sought.
+      // The search has already checked the source state. So that state satisfies the invariants, and if it satisfies a
+      // `sometimes` property, the search no longer needs an example of that property.
       for property in system.properties {
         switch property.predicate {
         case .always(let holds):

@@ -13,8 +13,9 @@ struct WireAssignment {
   /// Schedules the gates that the outputs need, and assigns their wires.
   ///
   /// - Parameters:
-  ///   - outputs: The literals that get the wires from `firstOutput` on.
-  ///   - firstOutput: A wire after all used inputs, whose wires are the numbers of their nodes.
+  ///   - outputs: The literals to compute. They are assigned consecutive wires, starting at `firstOutput`.
+  ///   - firstOutput: The wire of the first output. It must be higher than the wires of all inputs that are used. An
+  ///     input's wire is its node number.
   /// - Returns: Nil if there are not enough wires.
   init?(_ circuit: Circuit, outputs: [Circuit.Literal], firstOutput: Int) {
     wireCount = firstOutput + outputs.count

@@ -1,8 +1,9 @@
 /// A consistent cut (Mattern 1989): for each process, the number of its events that have already happened.
 typealias Cut = UnsafePointer<UInt32>
 
-// Decides which events can come next, using vector clocks (Fidge 1988, Mattern 1989), messages, and times up to a skew.
-// Each test looks only at the next event of each process, so its cost does not depend on the length of the log.
+// Decides which events can come next, using vector clocks (Fidge 1988, Mattern 1989), messages, and timestamps from
+// clocks that may differ by up to the allowed skew. Each test looks only at the next event of each process, so its cost
+// does not depend on the length of the log.
 extension ConcurrentEvents {
   /// The earliest timestamp among the events that have not happened yet at `cut`.
   func earliestTime(at cut: Cut) -> Double {

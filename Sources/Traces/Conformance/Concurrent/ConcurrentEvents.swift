@@ -90,8 +90,8 @@ package final class ConcurrentEvents {
   /// - Parameters:
   ///   - sources: For each log, a function that reads its next event.
   ///   - lookahead: The number of events to read ahead in all logs together, or nil to read everything.
-  ///   - dependsOnOrder: Whether the mapping has turned out to keep state, so that it must read one log after the
-  ///     other.
+  ///   - dependsOnOrder: Returns whether the mapping has been found to keep state between lines. If it has, the logs
+  ///     must be read one after the other.
   package init(
     _ sources: [() throws -> LoggedEvent?], skew: Double?, lookahead: Int?, dependsOnOrder: @escaping () -> Bool
   ) throws {
@@ -294,8 +294,8 @@ package final class ConcurrentEvents {
     process.first += count
   }
 
-  /// Reads the rest of the logs without keeping the events. A rejection is valid only if no later line could have
-  /// helped.
+  /// Reads the rest of the logs without keeping the events. This confirms a rejection, which is valid only if no unread
+  /// line could have let the search continue.
   package func confirmRejection() throws {
     keepsEvents = false
     for source in sources.indices { try read(source, upTo: .max) }

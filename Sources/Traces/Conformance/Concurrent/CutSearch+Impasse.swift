@@ -126,8 +126,8 @@ extension CutSearch {
     adopt(node, at: deepest)
   }
 
-  /// Moves the tracker to a search node's state. It also gets the other states at the same position in the log that
-  /// violate no property.
+  /// Moves the tracker to a search node's state. The tracker also receives all other states at the same position in the
+  /// log, except those that violate a property.
   @discardableResult
   private func adopt(_ node: Int, at number: Int) -> [UInt32] {
     let nodes = level(number).nodes
@@ -195,8 +195,8 @@ extension CutSearch {
       ?? false
   }
 
-  /// Follows `lines`, and then greedily takes the first event that matches. Returns the cut that this reaches, or nil
-  /// if the lines do not match.
+  /// Matches `lines`, and then advances towards `goal` by repeatedly taking the first event that matches. Returns the
+  /// cut that this reaches, or nil if `lines` do not match.
   private func advance(
     toward goal: [UInt32], from states: StateSet, following lines: [Observation], at start: [UInt32]
   ) -> [UInt32]? {

@@ -74,8 +74,8 @@ extension CutSearch {
     event.clock.contains { events.names[$0.name].process == other.process && $0.tick >= other.tick }
   }
 
-  /// The events of other processes that directly precede an event, with no third event in between, whether shown or
-  /// not.
+  /// The events of other processes that directly precede an event, with no third event in between. Events that the
+  /// timeline does not show also count.
   private func causesByClock(of event: LoggedEvent) -> [(process: Int, index: Int)] {
     let latest = events.processes.compactMap { process in
       process.events.last {

@@ -2,13 +2,14 @@ import DistCheckKernel
 
 /// Looks for an order of the events of several processes that is a behaviour of the specification.
 ///
-/// A node is a cut and a state, and a level holds the nodes whose cuts have the same number of events. The search takes
-/// the first event that matches, and backtracks to the other events only when it is stuck. It *settles* the levels that
-/// it has left far behind, by expanding their open nodes and freeing them. So memory depends on the window of
-/// concurrency, not on the length of the log.
+/// A search node consists of a state and a *cut*, which says how many events of each process have happened. A level
+/// holds the nodes whose cuts have the same number of events. The search takes the first event that matches, and
+/// backtracks to the other events only when it is stuck. It *settles* the levels that it has left far behind, by
+/// expanding their remaining nodes and then freeing them. So memory use depends on how many events are concurrent, not
+/// on the length of the log.
 ///
 /// If an event commutes with all events that can come before it, one order is enough (see `CommutationTrials`). Before
-/// the search gives up, it spends a budget on the orders that it has left out for that reason.
+/// the search gives up, it spends a limited amount of work on the orders that it skipped for that reason.
 package final class CutSearch {
   package enum Outcome: Equatable {
     case accepted
@@ -54,7 +55,7 @@ package final class CutSearch {
   @exclusivity(unchecked) private var spareLevels: [Level] = []
   /// The deepest search level that was reached without violating a property.
   @exclusivity(unchecked) private(set) var deepest = 0
-  /// No level above `topOpen` has an open node, and no level above `topDeferred` has a deferred node.
+  /// No level above `topOpen` has an unexpanded node, and no level above `topDeferred` has a deferred node.
   @exclusivity(unchecked) private var topOpen = 0
   @exclusivity(unchecked) private var topDeferred = 0
   /// A lower bound on the levels that still have unexpanded nodes.

@@ -1,7 +1,8 @@
 /// Checks cache consistency, or coherence: each key on its own is sequentially consistent (Goodman 1989).
 ///
-/// Where values are written once, each write and its reads form one node. The model holds if the orders in which
-/// processes see these nodes form no cycle: O(operations). Otherwise each key is searched.
+/// If each value is written only once, a write and the reads of its value form one node of a graph. The model holds if
+/// the orders in which the processes see these nodes form no cycle, which takes O(operations) time to check. If values
+/// are repeated, the check searches for a valid order for each key.
 struct CacheCheck {
   let accesses: RegisterAccesses
 

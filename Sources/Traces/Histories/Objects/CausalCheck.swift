@@ -30,14 +30,14 @@ struct CausalCheck {
     return order.close() ? .holds : .cycle(order)
   }
 
-  /// Checks causal memory (CM): each process has an order of its operations and all writes that contains the causal
-  /// order.
+  /// Checks causal memory (CM): for each process, its own operations and all writes can be put in a sequence that
+  /// respects the causal order.
   ///
   /// The model is from Ahamad, Neiger, Burns, Kohli and Hutto 1995. The check saturates the order with the consequences
   /// of each process's reads, as in Bouajjani et al. 2017.
   ///
-  /// - Parameter isCausal: Whether the order must contain the causal order, rather than only that of each process. If
-  ///   not, this checks PRAM (Lipton and Sandberg 1988).
+  /// - Parameter isCausal: Whether that sequence must respect the whole causal order, rather than only each process's
+  ///   program order. If not, this checks PRAM (Lipton and Sandberg 1988).
   mutating func memory(isCausal: Bool, isStopped: () -> Bool) -> RegisterFinding {
     if isCausal {
       order.addSources(of: order.accesses.all)

@@ -48,7 +48,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   private(set) var lastRevision = 1
   private var maps: PersistentMaps = PersistentMaps(capacity: 0)
   private var entries: NumberedStates<Entry?> = NumberedStates(initial: nil)
-  /// The keys that requests put. During a search they are sorted and distinct.
+  /// The keys that put requests write to. During a search they are sorted and distinct.
   private var keys: [[UInt8]] = []
   private var keysOfLeases: [Int: Set<String>] = [:]
   private var leaseNumbers: [Int: Int] = [:]

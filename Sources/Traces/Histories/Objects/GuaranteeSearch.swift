@@ -9,9 +9,9 @@ struct SessionGuarantees: OptionSet, Hashable {
 
   static let readYourWrites = SessionGuarantees(rawValue: 1)
   static let monotonicReads = SessionGuarantees(rawValue: 2)
-  /// A process that sees a write also sees the writer's earlier writes before it.
+  /// A process that sees a write also sees the same writer's earlier writes, ordered before that write.
   static let monotonicWrites = SessionGuarantees(rawValue: 4)
-  /// A process that sees a write also sees, before it, the writes that the writer had read.
+  /// A process that sees a write also sees the writes that its writer had previously read, ordered before that write.
   static let writesFollowReads = SessionGuarantees(rawValue: 8)
 
   static let names = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"]

@@ -104,10 +104,10 @@ struct LinearizabilityExplainer {
 
   /// Finds a minimal set of operations that cannot be linearized, even if all other operations are optional.
   ///
-  /// An operation that is not required happened either as recorded or not at all. So leaving out a release does not
-  /// make it impossible to acquire a lock, and leaving out a write does not make it impossible to read its value. Only
-  /// the operations that contradict the others remain. Each of them is needed: if it alone is optional, there is an
-  /// order.
+  /// An optional operation either happened as recorded or did not happen at all. The search can still use it, so an
+  /// acquire does not fail merely because the release is outside the set, nor a read because its write is. Only
+  /// operations that really conflict remain. The set is minimal: making any one of them optional allows a
+  /// linearization.
   private func core(of part: ObjectPart, isStopped: () -> Bool) -> LeastCore {
     let required = part.historyIndices.indices.filter { part.intervals[$0].isRequired }
     func isImpossible(_ some: [Int]) -> Bool? {

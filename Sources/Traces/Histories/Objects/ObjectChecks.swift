@@ -31,7 +31,7 @@ public struct ObjectChecks {
     return RegisterCheck(objects, model: model.name).verdict(isStopped: isStopped)
   }
 
-  /// The smallest k such that each read can have returned one of the last k versions. It is 1 if the history is
+  /// The smallest k such that each read could have returned one of the last k versions. It is 1 if the history is
   /// linearizable.
   public func versionsStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
     guard let objects = ObjectHistory(history), objects.hasRegisters else { return .unknown(Self.onlyRegisters) }

@@ -1,9 +1,9 @@
 /// Assigns the pops with an unknown outcome to the *orphans*, which are the values that no pop returned. The pops are
 /// numbered in the order in which they begin.
 ///
-/// A value with the limit k needs one of the first k pops. By Hall's theorem, every value gets one if, for each k, at
-/// most k values have a limit of k or less. If a demand has alternatives, a search with conflict-directed backjumping
-/// picks one (Prosser 1993).
+/// Each value has a *limit* k, meaning that one of the first k pops must remove it. By Hall's theorem, every value can
+/// be assigned a pop if, for each k, at most k values have a limit of k or less. If a constraint has several
+/// alternatives, a search with conflict-directed backjumping picks one (Prosser 1993).
 struct PopAssignment {
   /// A constraint with several alternatives. It is satisfied if, for at least one entry, the value `orphan` is removed
   /// by one of the first `limit` pops.
