@@ -14,8 +14,8 @@ public struct Violation: Sendable {
   public var edges: [Edge] = []
   /// The operation whose completion first reveals the violation. The history before that point satisfies the model.
   public var breaksAt: Int?
-  /// For a linearizability violation, the longest valid partial orders of the operations in `core`. None of them can be
-  /// extended.
+  /// For a linearizability violation, the longest partial linearizations of the operations in `core`. Each is a valid
+  /// sequence of some of those operations that cannot be extended.
   public var orders: [[Int]] = []
   /// The anomaly's name in the literature, such as "G-single" or "write skew".
   public var anomaly: String?

@@ -19,8 +19,8 @@ package final class LogFileContext {
     self.shared = shared
   }
 
-  /// Converts a timestamp to seconds. A missing year or date continues from the log's previous timestamp, or is chosen
-  /// so that the log begins close to the first log.
+  /// Converts a timestamp to seconds. A missing year or date is inferred from the log's previous timestamp. If there is
+  /// none, it is chosen to put the time close to the first timestamp that was read from any log.
   ///
   /// - Returns: Nil if this timestamp cannot be compared with the first, because only one of them has a year or a date.
   func seconds(of stamp: Timestamp) -> Double? {

@@ -4,7 +4,8 @@ public enum LogFormat: Sendable {
   case json
   /// Text, whose fields are the named groups of a regular expression. Lines that do not match are skipped.
   ///
-  /// For each line feed (`\n`) in the expression, one more line is matched at once.
+  /// Each line feed (`\n`) in the expression extends the match by one line, so an expression with one `\n` matches two
+  /// consecutive lines.
   case pattern(String)
   /// An ITF trace, as Apalache and Quint write it. Each state counts as a line.
   case itf

@@ -38,7 +38,7 @@ public final class LogNames {
     return number
   }
 
-  /// Looks up a name that has appeared before by the fingerprint of its token. This allocates no string.
+  /// Uses a token's fingerprint to look up a previously seen name, without allocating a string.
   func number(of value: LogValue) -> Int? {
     guard let print = value.fingerprint else { return nil }
     for index in fingerprints.indices where fingerprints[index].print == print {

@@ -52,7 +52,8 @@ extension LogReader {
 
   /// The first line whose records may have happened after the records lost at `line`. Nil unless the file is telemetry.
   ///
-  /// The records within a batch are in no order. The batches are taken to be in order of time unless some overlap.
+  /// The records within a batch can be in any order. The batches are assumed to be in chronological order, unless some
+  /// of them overlap in time.
   package func firstLine(affectedByLossAt line: Int) -> Int? {
     telemetry.map { min(line, $0.firstUnorderedLine, cutBatches.first?.line ?? .max, unclosedArrayLine ?? .max) }
   }

@@ -222,7 +222,8 @@ public final class LogReader {
       ?? (extras.wasFound || extras.wasListed)
     if isEvent { return false }
     if lastForm == .csv { spareHeader = nil }
-    // The supposed header may have been a title, and the supposed first row may be the header.
+    // The line taken for the CSV header may have been a title, so read the first row again in case it is the real
+    // header.
     if lastForm.take() == .csv, let table = table.take() {
       noteOther(table.header.bytes, line: table.header.number)
       lines.putBack(table.firstRow)

@@ -16,9 +16,11 @@ package enum TextValue {
   package var bytes: [UInt8] { if case .text(let bytes) = self { bytes } else { [] } }
 }
 
-/// One line of a log with its tokens, which is the storage of ``LogValue``. A record is reused for the next line.
+/// One line of a log and its tokens, which together form the backing storage of ``LogValue``. The same record is reused
+/// for the next line.
 ///
-/// Every access to a value reads its properties, so Swift is told not to check them for exclusive access.
+/// The record's properties are read on every access to a value, so Swift's run-time exclusivity checks are turned off
+/// for them.
 public final class LogRecord {
   /// The file, as the user named it.
   @exclusivity(unchecked) public internal(set) var file = ""

@@ -40,8 +40,8 @@ extension LogValue {
     return failure.map { .failure($0) } ?? .success(attached(part).root)
   }
 
-  /// The text before the line's JSON object or logfmt pairs, such as `web-1 |` of Docker Compose. It is missing if
-  /// there is none.
+  /// The text before the line's JSON object or logfmt pairs, such as Docker Compose's `web-1 |`. If the line has no
+  /// prefix, the value behaves like a missing field.
   public var prefix: LogValue {
     let bytes = record.extras?.prefix ?? []
     return record.root.part(bytes, bytes.isEmpty ? [] : [("prefix", .text(bytes))]).root["prefix"]

@@ -151,9 +151,9 @@ final class LineVerification {
     tracker.adopt(search, at: search.furthest[0], lineCount: before + search.followedCount)
   }
 
-  /// Runs the depth-first search. Finding a behaviour early is partly luck, so two short attempts in different orders
-  /// come before the unbounded one. Only the last attempt merges states that the log cannot tell apart, since merging
-  /// costs time for each state.
+  /// Runs the depth-first search. How soon it finds a matching behaviour is partly a matter of luck, so it makes two
+  /// short attempts with different search orders before an unbounded attempt. Only the last attempt merges states that
+  /// the log cannot tell apart, since merging costs time for each state.
   private func search(_ observations: [Observation]) -> (DepthFirstVerification, DepthFirstVerification.Outcome) {
     let order = TotalOrder(count: observations.count)
     let budget = pass.thresholds.shortAttempt ?? 20 * observations.count + 10_000

@@ -4,7 +4,7 @@ import DistCheckLanguage
 /// The meaning of a line of a log, as a ``LogMapping`` describes it.
 ///
 /// ```swift
-/// event.is("Receive") // one step of this action, of whichever message
+/// event.is("Receive") // one step of this action, with any message
 /// event.parameter("term", is: 3) { (m: Message) in m.term }
 /// event.after("commit", is: 6) { s in s.commit[node] }
 /// ```

@@ -13,7 +13,7 @@ package enum LogFailure: Error {
   case mapping(String, at: LogError)
   /// The request is invalid.
   case usage(String)
-  /// The mapping's code failed at a line.
+  /// The mapping's code had an evaluation error while reading a log line.
   case fault(EvaluationError, at: LogError)
 }
 

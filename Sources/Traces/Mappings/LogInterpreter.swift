@@ -32,8 +32,9 @@ package final class MappedLog<Mapping: ValueLogMapping>: LogInterpreter {
   typealias Read = (inout Mapping, LogValue, inout LogEvent<Mapping.Spec>) throws -> Void
 
   @exclusivity(unchecked) private var mapping: Mapping
-  /// A copy of the mapping before the first line. It forces copy-on-write, so an array or dictionary that changes gets
-  /// a new address, which changes the mapping's bytes.
+  /// A copy of the mapping from before the first line was read. Holding this copy forces copy-on-write, so any array or
+  /// dictionary that the mapping modifies gets a new address. The change can then be detected by comparing the
+  /// mapping's bytes with `initialBytes`.
   private var pristine: Mapping
   @exclusivity(unchecked) private var initialBytes: [UInt8] = []
   @exclusivity(unchecked) private var hasChanged = false

@@ -5,7 +5,8 @@ import DistCheckLogs
 /// declares which steps it can correspond to, and which state values it reports. Anything that the mapping leaves out
 /// is unconstrained.
 ///
-/// It is a Swift file beside the specification, one for each system that implements it:
+/// A mapping is written in a Swift file next to the specification. Each system that implements the specification has
+/// its own mapping:
 /// ```swift
 /// struct TwoPhaseCommitLog<let resourceManagers: Int>: LogMapping {
 ///   typealias Spec = TwoPhaseCommit<resourceManagers>

@@ -10,12 +10,12 @@ import DistCheckLogs
 /// …
 /// guard try monitor.observe(line).fits else { fatalError("\(monitor.explanation)") }
 /// ```
-/// If an event says exactly which step was taken, it takes one or a few evaluations of guard and effect. Otherwise the
-/// time grows with the number of states that match, which is never more than `maxStates`. Memory does not grow with the
-/// number of events, except that each distinct string or Swift collection is kept. Use a monitor from one thread at a
-/// time.
+/// If an event says exactly which step was taken, checking the event evaluates an action's guard and effect only once
+/// or a few times. Otherwise the time grows with the number of states that match, which is never more than `maxStates`.
+/// Memory does not grow with the number of events, except that each distinct string or Swift collection is kept. Use a
+/// monitor from one thread at a time.
 ///
-/// Events count in the order in which they are observed, whatever ``ValueLogMapping/order`` says.
+/// Events are checked in the order in which they are observed, regardless of ``ValueLogMapping/order``.
 /// ``ValueLogMapping/begin(_:)`` is not called, because there is no log to look at beforehand.
 public final class LogMonitor<Mapping: ValueLogMapping> {
   /// The result of the events so far.

@@ -12,7 +12,7 @@ package final class LogSource {
     let path: String
     let spool: Spool?
     @exclusivity(unchecked) var counts: VerificationReport.File
-    /// The failure at the first line that the mapping could not read, and that was therefore treated as unrelated text.
+    /// The error from the first line that was treated as unrelated text because the mapping could not read it.
     var firstDismissal: LogFailure?
     /// The number of lines without fields: unrelated text and empty lines.
     var passedOver = 0

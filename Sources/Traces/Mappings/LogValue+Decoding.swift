@@ -61,7 +61,7 @@ extension LogValue {
 
 // These operators are declared here, because mapping files do not import `DistCheckLogs`.
 extension LogValue {
-  /// Whether the value is a string with this text. A `switch` compares in the same way.
+  /// Whether the value is a string with this text. A string pattern in a `switch` uses the same comparison.
   public static func == (value: LogValue, text: String) -> Bool { value.isString(text) }
 
   public static func != (value: LogValue, text: String) -> Bool { !value.isString(text) }

@@ -205,7 +205,8 @@ package final class LogVerification {
   var trace: Report.Trace? {
     guard let found = tracker.trace(of: 0, isWhole: request.wantsTrace) else { return nil }
 
-    // A trace that has only the last step has no system, so it cannot tell which lines are assertions.
+    // A trace of only the last step has no `system`, so take the locations of the `Assert` statements from the
+    // tracker's state layout.
     var trace = Report.Trace(found)
     if found.system == nil {
       trace.presentation.assertions = TracePresentation(layout: tracker.shown.layout).assertions

@@ -62,7 +62,8 @@ package final class NativeLog: LogInterpreter {
   ) throws {
     let types = system.actions[number].parameterTypes
     let elements = try value.elements
-    // Extra arguments after the parameters may say that a message stays in the network, and which values were drawn.
+    // Allow extra arguments after the action's parameters. They can say that a message stays in the network and, in a
+    // probabilistic model, which random values were drawn.
     guard elements.count <= types.count + (system.hasChance ? 2 : 1) else {
       throw value.error("too many arguments: \(system.actions[number].name) has \(counted(types.count, "parameter"))")
     }

@@ -1,9 +1,11 @@
 /// Checks linearizability of queues in which each value is enqueued only once.
 ///
-/// Such a history is linearizable if it has none of four patterns (Henzinger, Sezgin and Vafeiadis 2013). A value is
-/// dequeued twice; or it is dequeued before it is enqueued, or without being enqueued; or it is dequeued while an
-/// earlier value is still there; or the queue is found empty although it held a value all the time. The check takes O(n
-/// log n).
+/// Such a history is linearizable if it has none of four patterns (Henzinger, Sezgin and Vafeiadis 2013). The check
+/// looks for them in O(n log n) time:
+/// 1. A value is dequeued twice.
+/// 2. A value is dequeued before it is enqueued, or without ever being enqueued.
+/// 3. A value is dequeued while a value that was enqueued earlier is still in the queue.
+/// 4. A dequeue finds the queue empty, although the queue was non-empty throughout that dequeue.
 struct QueueOrder {
   private struct Value {
     var put: Int

@@ -22,11 +22,12 @@ extension RegisterAccesses {
     return search.run(isStopped: isStopped)
   }
 
-  /// Whether each process has an order of its own reads and all writes, as PRAM and causal memory require.
+  /// Checks that, for each process, some order of all writes and that process's reads explains those reads, as PRAM and
+  /// causal memory require.
   ///
   /// - Parameters:
   ///   - order: Further constraints that the orders must respect.
-  ///   - isSettled: Whether the writes that `order` marks as absent did not happen. Otherwise each process may or may
+  ///   - isSettled: If true, the writes that `order` marks as absent are left out. If false, each process may or may
   ///     not see them.
   func searchMemory(order: CausalOrder? = nil, isSettled: Bool = false, isStopped: () -> Bool) -> SerialAnswer {
     let isAbsent = order?.isAbsent ?? []

@@ -139,7 +139,7 @@ struct RegisterCheck {
     }
   }
 
-  /// Shrinks a set of operations that violate the model, for violations that no cycle shows.
+  /// Shrinks a set of operations that violate the model, when there is no cycle to explain the violation.
   ///
   /// Leaving out a write also leaves out the reads whose value no other write provides.
   private func shrunk(_ historyIndices: [Int], isStopped: () -> Bool) -> Violation {

@@ -1,4 +1,5 @@
-/// Checks regular registers: a read returns the last write that had ended when it began, or a write that overlaps it.
+/// Checks regular registers: a read must return the value of either the last write that ended before the read began, or
+/// a write that overlaps the read.
 ///
 /// The model is from Lamport 1986 for one writer. For several writers we follow Viotti and Vukolić 2016, and Shao,
 /// Welch, Pierce and Lee 2011: all reads agree on an order of the writes. The check takes O(n log n) if values are

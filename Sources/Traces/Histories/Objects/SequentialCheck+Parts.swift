@@ -25,7 +25,7 @@ extension SequentialCheck {
     history.content = .operations(steps)
     guard !steps.isEmpty, let registers = ObjectHistory(history) else { return nil }
 
-    // Causal convergence needs a search if values repeat.
+    // If a value is written more than once, checking causal convergence would need a search, so use a weaker model.
     let model = RegisterAccesses(registers).isUnique ? "causal-convergence" : "writes-follow-reads"
     return RegisterCheck(registers, model: model).verdict(isStopped: isStopped).violation.map { violation in
       Violation(core: Set(violation.core.map { origins[$0] }).sorted(), summary: Self.summary)

@@ -115,7 +115,7 @@ struct Effect: Hashable {
   /// Whether this kind of operation never changes the state. Such an operation can be ignored if its result is unknown.
   var isQuery: Bool { kind == .read || kind == .contains || kind == .mismatch }
 
-  /// Returns the new state, or ``impossible`` if the reply is wrong about whether the state changed.
+  /// Returns the new state, or ``impossible`` if the recorded reply misreports whether the state changed.
   func answered(from state: Int, to new: Int) -> Int {
     answer < 0 || (answer == 1) == (state != new) ? new : impossible
   }

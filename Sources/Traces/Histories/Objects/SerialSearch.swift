@@ -50,8 +50,8 @@ struct SerialSearch<Object: SequentialSpecification> {
   ///
   /// - Parameters:
   ///   - processes: The operations of each process, in order.
-  ///   - values: The number of each key's initial value. It is empty if values have no numbers.
-  ///   - order: A partial order that the search must respect. It contains the order of each process.
+  ///   - values: The id of each key's initial value, or an empty array if values are not tracked.
+  ///   - order: A partial order that the search must respect. It includes each process's program order.
   init(
     _ object: Object, effects: [Effect], processes: [[SerialCall]], keys: Int, values: [Int32] = [],
     order: CausalOrder? = nil

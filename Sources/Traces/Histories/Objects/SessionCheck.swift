@@ -40,8 +40,8 @@ struct SessionCheck {
   /// Whether the causal order is acyclic, where each write depends on everything that its process has read before. This
   /// takes linear time.
   ///
-  /// This is all that *writes follow reads* requires on its own. Each process runs until it reads a value that has not
-  /// been written yet.
+  /// This is all that *writes follow reads* requires on its own. The check replays each process, and suspends it
+  /// whenever it reads a value that has not been written yet.
   func hasCauses() -> Bool {
     var written: Set<UInt64> = []
     var waiting: [UInt64: [Int]] = [:]

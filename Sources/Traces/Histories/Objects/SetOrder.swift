@@ -197,8 +197,8 @@ struct SetOrder {
     return ready
   }
 
-  /// The choices for the next operation to linearize, earliest first. If the earliest choice cannot exclude any
-  /// solution, only that choice is returned.
+  /// The choices for the next operation to linearize, earliest first. If the search can take the earliest choice
+  /// without missing a solution, only that choice is returned.
   private func moves(_ ready: [Int], before deadline: Int64) -> [Move] {
     var moves: [(move: Move, isHarmless: Bool)] = []
     for number in ready {

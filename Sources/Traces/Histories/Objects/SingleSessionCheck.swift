@@ -94,7 +94,8 @@ struct SingleSessionCheck {
     return nil
   }
 
-  /// Finds a read of a growing counter that is less than the process's previous read plus its own adds since then.
+  /// Finds a counter read that returns less than the process's previous read plus the process's own increments since
+  /// then. The check applies only if no increment is negative.
   private func shrinkingTotal() -> [Int]? {
     let history = objects.history
     for (_, operation) in attempts {

@@ -4,9 +4,9 @@
 /// unless such periods cover a pop that found the stack empty, or merge into an interval that is not enclosed by the
 /// push and pop of any one of their values (Lee and Mathur 2025). One sweep finds both, in time O(n (log n + clients)).
 ///
-/// A pop with an unknown outcome may have taken any *orphan*, a value that no pop returned. Each conflict in the sweep
-/// means that one of its orphans needs an earlier pop. ``PopAssignment`` meets these demands, and the sweep is
-/// repeated.
+/// A pop with an unknown outcome may have taken any *orphan*, a value that no pop returned. To resolve a conflict that
+/// the sweep finds, one of the orphans involved must be popped earlier. ``PopAssignment`` reassigns the pops to satisfy
+/// these constraints, and then the sweep is repeated.
 struct StackOrder {
   private struct Value {
     var put: Int
@@ -17,8 +17,8 @@ struct StackOrder {
     var orphan: Int?
   }
 
-  /// A blocked pop, and the chain of values that block it by being on the stack. Each value covers the time up to its
-  /// `until`.
+  /// A blocked pop, and the chain of values that block it by being on the stack. Each value blocks the pop up to the
+  /// time given by `until`.
   private typealias Conflict = (take: Int, chain: [(value: Int, until: Int64)])
 
   private let part: ObjectPart

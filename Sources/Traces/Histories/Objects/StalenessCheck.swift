@@ -10,8 +10,8 @@ public enum Staleness: Equatable, Sendable {
 struct StalenessCheck {
   let objects: ObjectHistory
 
-  /// The least k for which the history is k-atomic: there is an order, within the times of the operations, in which
-  /// each read returns one of the last k values. Linearizability is k = 1.
+  /// The least k for which the history is k-atomic: the operations have a total order that respects real time, and in
+  /// which each read returns one of the last k values written. Linearizability is k = 1.
   ///
   /// See Aiyer, Alvisi and Bazzi 2005, and Golab, Li and Shah 2011. The initial value counts as one of the values. The
   /// search is exponential at worst.
@@ -39,8 +39,8 @@ struct StalenessCheck {
     return .atMost(most)
   }
 
-  /// The least time by which all reads must begin earlier to make the history linearizable. No read returned a value
-  /// that had been overwritten longer ago than that.
+  /// The smallest amount by which the start of every read must be moved earlier to make the history linearizable. No
+  /// read returned a value that had been out of date for longer than that.
   ///
   /// This is the delta-atomicity of Golab, Li and Shah 2011. The result is in the unit of the history's times, or in
   /// events if it has none. It takes O(n log n · log time) if values are written once.

@@ -70,7 +70,8 @@ struct Answers {
 
   /// Interprets 1 as success and 0 as failure, for each conditional function that returns both numbers and no others.
   ///
-  /// - Returns: The other `cas` operations that returned 0, which may also be a status code or the previous value.
+  /// - Returns: The `cas` operations that returned 0 but could not be interpreted in this way. Their 0 could mean
+  ///   failure, but could also be a status code or the previous value.
   private mutating func readNumbersAsBooleans(of functions: [Function]) -> [Int] {
     var unclear: [Int] = []
     for function in functions where function == .cas || !locksHaveNumbers {

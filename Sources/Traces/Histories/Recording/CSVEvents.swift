@@ -15,7 +15,7 @@ struct CSVEvents {
   private let anchor: Int
   private let hasRecords: Bool
   private let columns: [ReadingOptions.Field: Int]
-  /// The greatest length of a row's last cell so far.
+  /// The length of the longest final cell in the rows read so far. It helps to detect a truncated last row.
   private var longestEnding: Int = 0
   /// The function names from `--function` and from earlier events. A user-defined type can have any names.
   private var functionNames: Set<String>

@@ -2,10 +2,10 @@ import DistCheckLogs
 
 /// Reads the binary histories of dbcop (Biswas and Enea 2019), which PolySI uses too.
 ///
-/// Numbers have eight bytes, little-endian, and a list or a string begins with its length. The file has five numbers,
-/// three strings, and a list of sessions. A session is a list of transactions, each a list of events and a byte for its
-/// commit. An event is a byte for a write, a key, a value, and a byte for its success. Every key has the initial value
-/// 0.
+/// Numbers are 64-bit little-endian, flags are single bytes, and lists and strings are prefixed with their length. The
+/// file consists of five numbers, three strings and a list of sessions. A session is a list of transactions. A
+/// transaction is a list of events followed by a "committed" flag. An event consists of an "is a write" flag, a key, a
+/// value and a "succeeded" flag. Every key has the initial value 0.
 struct DbcopFile {
   private let input: LogInput
 

@@ -2,9 +2,9 @@ import DistCheckLogs
 
 /// Parses events in JSON or EDN one at a time, and adds them to a history.
 ///
-/// A pair such as `[1 5]` may be a key with a value, or one value. So the first pair starts a second builder, which
-/// reads the file the other way. A builder is dropped when an event does not fit it. If both reach the end, the file is
-/// ambiguous.
+/// A pair such as `[1 5]` may be either `[key value]` or a single value. At the first pair, the parser therefore
+/// creates a second history builder, so that there is one for each interpretation. A builder is dropped when an event
+/// contradicts its interpretation. If both remain at the end of the file, the file is ambiguous.
 struct EventParser {
   var builder: HistoryBuilder
   /// A second builder that reads each pair as `[key value]`, whereas `builder` reads a pair as a single value.

@@ -3,7 +3,8 @@ import DistCheckLogs
 /// Reads Jepsen's bank workload: `{:f :transfer, :value {:from 0, :to 1, :amount 5}}`, and reads that return
 /// `{0 95, 1 105}`.
 ///
-/// Until the end of the file, each operation refers to a list of its accounts and amounts.
+/// While the file is being read, each operation refers to a list of its accounts and amounts. The operations are
+/// converted to transactions at the end.
 extension HistoryBuilder {
   static let noBalances = "in a bank history, a read must return a map of balances"
 

@@ -1,7 +1,7 @@
 import DistCheckLogs
 
-/// Builds a history from events of any format. It pairs invocations with completions, numbers the values, and infers
-/// the type of object. Time and memory are linear in the events.
+/// Builds a history from events of any format. It pairs invocations with completions, assigns ids to the values, and
+/// infers the type of object. Time and memory are linear in the number of events.
 struct HistoryBuilder {
   typealias ObjectType = RecordedHistory.ObjectType
   typealias Event = EventText
@@ -64,12 +64,12 @@ struct HistoryBuilder {
 
   /// Whether values are `[key value]` pairs. Nil until the first value has been read.
   var arePairs: Bool?
-  /// Whether every invocation has a pair, as in all histories of `jepsen.independent`.
+  /// Whether the value of every invocation is a pair, as in all histories of `jepsen.independent`.
   var areAllPairs = true
   var hasKeyField = false
 
   var processes = Names()
-  /// The operations with an unknown outcome after which their process continued.
+  /// The operations whose outcome is unknown, and whose process went on to issue further operations.
   private(set) var abandoned: [Int] = []
   private var running: [Running] = []
   /// The index of each process's latest event, or -1.

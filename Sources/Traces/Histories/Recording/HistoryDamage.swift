@@ -132,7 +132,8 @@ extension RecordedHistory {
   /// Leaves out the reads of values that no operation in the file writes.
   ///
   /// If no value is written twice, a lost write cannot explain any other read. The result is nil if the file shows that
-  /// values repeat, or if results depend on more than the writes that they name, as in a counter or a queue.
+  /// values repeat, or if a result can depend on writes other than those whose values it contains, as in a counter or a
+  /// queue.
   private func withoutReadsOfLostWrites() -> RecordedHistory? {
     guard workload == nil, [.register, .casRegister, .kv, .rwRegister, .listAppend].contains(type) else { return nil }
     var written = Set((0..<Int32(keys.count)).map { KeyedValue($0, Names.none) })

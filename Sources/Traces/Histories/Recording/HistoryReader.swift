@@ -91,7 +91,7 @@ struct HistoryReader {
   private var plume = PlumeText()
   private var table: CSVEvents?
   private var cuts: PossibleCuts = PossibleCuts()
-  /// The functions of a user-defined data type that Jepsen's text has named so far.
+  /// For a user-defined data type, the function names seen so far in Jepsen's text output.
   private var customFunctions: Set<String> = []
   /// The last line, if it has no line ending and its format has no closing bracket to show that it is complete.
   private var unfinished: (bytes: [UInt8], number: Int)?

@@ -21,7 +21,8 @@ enum JepsenLog {
 
   /// Parses one line of Jepsen's text output.
   ///
-  /// - Parameter isTable: Whether the process begins the line. Otherwise it follows the name of a logger.
+  /// - Parameter isTable: Whether the process id is the first column of the line. Otherwise the id follows a logger
+  ///   name.
   static func parse(_ line: UnsafeRawBufferPointer, isTable: Bool) -> Line {
     var rest = line[...]
     var process = word(&rest)

@@ -13,7 +13,8 @@ enum KafkaStep: Sendable {
   case poll([Record])
   /// A poll whose result was not recorded.
   case blindPoll
-  /// The consumer continues with these keys, either from its current position or from their beginning.
+  /// The consumer is assigned these keys. It reads them from the beginning if `rewinds` is true, and otherwise from its
+  /// current position.
   case assign(Set<Int32>, rewinds: Bool)
   /// The consumer joins a consumer group, so a rebalance may change its position between any two operations.
   case subscribe
@@ -43,7 +44,8 @@ struct KafkaReader {
 
   /// Processes the completion of a Kafka operation.
   ///
-  /// - Parameter isSure: Whether an operation that reports any offsets is known to report all of them.
+  /// - Parameter isSure: Whether the completion is known to report every send of the operation. If so, a missing send
+  ///   is an error, and an ambiguous pair is read as `[OFFSET VALUE]`.
   mutating func end(_ index: Int, _ event: EventText, _ value: EventText.Value?, isSure: Bool) throws(LogError) {
     var ended = try parse(event, value)
     var sent = steps[index].compactMap { if case .send(let record) = $0 { record } else { nil } }[...]

@@ -1,11 +1,12 @@
 import DistCheckJSON
 import DistCheckLogs
 
-/// Reads files with one record for each operation, which has the times of its call and its return. Porcupine and etcd
-/// write such files.
+/// Reads files in which each operation is a single record with a call time and a return time. Porcupine and etcd write
+/// such files.
 ///
-/// The records may be in any order. They become events, sorted by time. As in Porcupine, operations whose times touch
-/// count as overlapping, but those of one client keep their order.
+/// The records may be in any order. They are converted to events and sorted by time. As in Porcupine, two operations
+/// count as overlapping if one is called at the exact time that the other returns. Operations of the same client keep
+/// their order, however.
 struct OperationRecords {
   typealias Moment = (index: Int, isEnd: Bool)
 
@@ -30,7 +31,7 @@ struct OperationRecords {
     var completion: String
   }
 
-  /// How an operation ended. `Record` explains the properties that it shares with this type.
+  /// How an operation ended. The properties that also appear in `Record` are documented there.
   private struct Status {
     var outcome: String
     /// The error message, if it is the operation's reply.
@@ -68,7 +69,8 @@ struct OperationRecords {
   static let returns: [String] = ["return", "end", "complete", "finish", "ret"].flatMap { stem in
     suffixes.map { stem + $0 }
   }
-  /// The fields that can put an operation's success in doubt: two for error messages, and then the flags.
+  /// The fields that suggest that an operation may not have succeeded. The first two hold error messages, and the rest
+  /// are flags.
   private static let doubts: [String] = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
   private static let outcomes: [String: String] = [
     "ok": "ok", "success": "ok", "fail": "fail", "info": "info", "unknown": "info", "timeout": "info", "error": "info",
@@ -271,7 +273,7 @@ struct OperationRecords {
       gaps.note("the record in line \(event.line) has a result, but no return time")
     }
 
-    // If the field that the user has named is null, a value in another field is not the result.
+    // If the user has named the result field and that field is null, do not take the result from another field.
     guard status.outcome == "ok", let chosen = builder.options.fields[.value] else { return value }
     let name = [Members.plain(chosen)]
     let source = fields.reply == nil ? fields.record : fields.output
@@ -394,8 +396,8 @@ struct OperationRecords {
     return copy
   }
 
-  /// Parses a time, in billionths of the file's unit. Writers mark a missing return with -1 or with the greatest
-  /// integer.
+  /// Parses a time, in billionths of the file's unit. Writers mark a missing return with -1 or `Int64.max`, for which
+  /// this returns nil.
   private func time(_ value: EventText.Value?, _ event: EventText, _ builder: HistoryBuilder) throws(LogError)
     -> Int128?
   {

@@ -5,7 +5,7 @@
 struct PossibleCuts {
   /// Whether the current line is the last of the file, and has no line ending.
   var isLineUnfinished: Bool = false
-  /// The last word of an unfinished last line, and whether that word is shorter than in earlier lines.
+  /// The last word of an unfinished last line, and whether it looks too short compared with earlier lines.
   var ending: (word: String, line: Int, isShort: Bool)?
   /// The lines whose last cells are missing, each with the line number of its operation's invocation.
   private var shortLines: [(line: Int, operation: Int)] = []

@@ -23,7 +23,8 @@ public struct ReadingOptions: Sendable {
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
   /// The kinds of unchecked input that the user accepts with `--allow`. They do not prevent a verdict of "holds".
   package var allowedGaps: Set<HistoryGap.Kind> = []
-  /// Whether a file that looks complete may have lost its last lines, and whether lost lines may repeat values.
+  /// Whether to assume that the file may have lost its last lines, even if it looks complete. The lost lines may then
+  /// also have written values that other lines write.
   package var mayBeTruncated: Bool = false
   /// Whether a bank lets its accounts be overdrawn.
   public var allowsNegativeBalances = false
@@ -54,13 +55,14 @@ extension RecordedHistory {
 
   /// Describes how the file was interpreted, for the report.
   public struct Reading: Sendable {
-    /// Where the keys come from, such as `field key` or `pairs`. It is nil if the file has one object, or transactions.
+    /// Where the keys come from, such as `field key` or `pairs`. It is nil if the history has only one object, or
+    /// consists of transactions.
     public var keys: String?
     /// The field that names the process; nil if the format has no fields, or if the file names no process.
     public var processField: String?
     /// The initial value of the objects, as the report shows it. It is nil for types whose initial value is fixed.
     public var initial: String?
-    /// The line at which a signal or the time limit ended the reading; nil if the whole file was read.
+    /// The line at which a signal or the time limit stopped the reader; nil if the whole file was read.
     public var stoppedAtLine: Int?
   }
 

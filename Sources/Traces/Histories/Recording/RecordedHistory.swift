@@ -92,7 +92,8 @@ public struct RecordedHistory: Sendable {
     public var kind: Kind
     public var key: Int32
     /// The value that was written or read; `Names.none` for the initial value. For a read of a list, its index in
-    /// ``lists``. `Names.unknown` if a transaction with unknown outcome does not tell what it read.
+    /// ``lists``. It is `Names.unknown` if the transaction's outcome is unknown and the result of the read was not
+    /// recorded.
     public var value: Int32
 
     public init(kind: Kind, key: Int32, value: Int32) {
@@ -154,7 +155,7 @@ public struct RecordedHistory: Sendable {
   var hasBeginnings = true
   /// The initial value of a counter.
   var initialCount = 0
-  /// The initial balance of each account of a bank, or nil if only reads reveal them.
+  /// The initial balance of each account of a bank, or nil if the balances have to be inferred from the reads.
   var initialBalances: [Int]?
   var allowsNegativeBalances = false
   /// Kafka only: whether to accept a history whose last records were never polled.

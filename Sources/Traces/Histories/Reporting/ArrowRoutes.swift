@@ -47,7 +47,7 @@ struct ArrowRoutes {
 
   /// The corners of each arrow.
   ///
-  /// - Parameter boxes: The same boxes, now with their heights.
+  /// - Parameter boxes: The boxes that were passed to the initialiser, now with their vertical positions set.
   func routes(_ boxes: [Box], gutterTops: [Double]) -> [[Point]] {
     var taken: [Double] = []
     func isFree(_ x: Double) -> Bool { !taken.contains { abs($0 - x) < Self.spacing } }

@@ -26,8 +26,8 @@ extension RecordedHistory {
 
   /// Formats an operation and its result as separate strings, which a diagram can show on separate lines.
   ///
-  /// - Parameter keys: The keys that ``sharedKeys(_:)`` has found relevant. Other accesses or elements are only
-  ///   counted.
+  /// - Parameter keys: The keys that ``sharedKeys(_:)`` has found relevant. Other accesses or elements are not listed,
+  ///   and only their number is shown.
   func parts(_ index: Int, keys: Set<Int32> = []) -> [String] {
     let transaction: Transaction
     let read: (Int32) -> String

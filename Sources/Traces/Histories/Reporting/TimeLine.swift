@@ -1,6 +1,7 @@
 /// The layout of operations in a picture. Processes are lanes, and time runs to the right.
 ///
-/// Positions follow the order of the events, not a clock. The gap between two events is as wide as the texts need.
+/// Horizontal positions reflect the order of the events, not their timestamps. Events are spaced far enough apart for
+/// the labels to fit.
 struct TimeLine {
   struct Bar {
     /// The index of the operation in the history.

@@ -3,11 +3,11 @@ import DistCheckGraphs
 /// Checks transactional causal consistency: a transaction sees everything that happened before it, through sessions and
 /// reads.
 ///
-/// Each iteration tries an order that respects all known edges. If a transaction did not read the last version of a key
-/// in that order, no later version may have happened before the transaction. If one did, its writer must commit before
-/// the version that was read, and another order is tried. The second or third order is usually the last.
-/// Happened-before is stored as one number for each session, as in AWDIT (Møldrup and Pavlogiannis 2025), so an
-/// iteration takes O(n · sessions).
+/// Each iteration tries a commit order that respects all known edges, and looks for reads that did not return the
+/// latest version of their key in that order. Such a read is valid only if none of the newer versions happened before
+/// the reader. If one did, an edge is added to make its writer commit before the writer of the version that was read,
+/// and another order is tried. The second or third order is usually the last. Happened-before is stored as one number
+/// for each session, as in AWDIT (Møldrup and Pavlogiannis 2025), so an iteration takes O(n · sessions).
 struct CausalLevel {
   let committed: CommittedTransactions
   let previous: [Int32]
@@ -38,7 +38,7 @@ struct CausalLevel {
   }
 
   /// Adds the required edges until an order respects them all, and returns that order. Returns nil if there is a cycle,
-  /// or if it was stopped.
+  /// or if the check was stopped.
   mutating func order(_ graph: inout CommitGraph, isStopped: () -> Bool) -> [Int32]? {
     var preferred = [Int32(committed.count)] + committed.inOrder(of: committed.ends)
     while let order = graph.order(preferring: preferred), !isStopped() {
@@ -108,8 +108,9 @@ struct CausalLevel {
     }
   }
 
-  /// Adds the edges when reads are so stale that scanning all later versions would take too long. Each session makes
-  /// one pass over the transactions that happened before its own, and keeps the last version of each key among them.
+  /// Adds the edges that stale reads require, for cases where scanning all newer versions would take too long. For each
+  /// session, this makes one pass over the transactions that happened before the session's transactions, and tracks the
+  /// latest version of each key that they wrote.
   private func sweep(
     _ graph: inout CommitGraph, _ sources: Range<Int>, _ order: [Int32], _ stale: [Stale], _ isStopped: () -> Bool
   ) {

@@ -104,8 +104,8 @@ extension CommitOrderSearch {
     return result
   }
 
-  /// Clauses for the reads that return an old version, although the reader depends on a newer one in the solver's
-  /// order.
+  /// Builds clauses for the reads that return an old version even though, in the solver's current order, the reader
+  /// depends on a newer version.
   private func pathClauses(_ solver: inout OrderSolver, isStopped: () -> Bool) -> [Clause] {
     let paths = DependencyPaths(order: solver.order, positions: solver.positions, edges: dependencies())
     var queries: [DependencyPaths.Query] = []

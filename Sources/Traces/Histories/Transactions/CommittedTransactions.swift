@@ -16,7 +16,8 @@ struct CommittedTransactions {
   /// The number that each key has in the history. It is empty unless the keys have been renumbered.
   var originalKeys: [Int32] = []
 
-  /// The index of each transaction's first version, followed by the total. A transaction's versions are sorted by key.
+  /// The index of each transaction's first version, plus a final entry with the total number of versions. A
+  /// transaction's versions are sorted by key.
   var versionStarts: [Int32] = [0]
   var versionKeys: [Int32] = []
   var versionOwners: [Int32] = []
@@ -27,7 +28,8 @@ struct CommittedTransactions {
   /// In a list-append history, the first version of each key that appears in a read, or -1.
   var firstVersions: [Int32] = []
 
-  /// The index of each transaction's first read, followed by the total. A transaction's reads are in program order.
+  /// The index of each transaction's first read, plus a final entry with the total number of reads. A transaction's
+  /// reads are in program order.
   var readStarts: [Int32] = [0]
   var readKeys: [Int32] = []
   /// The version that each read returned, or -1 for the initial version.
@@ -75,8 +77,8 @@ struct CommittedTransactions {
     return all
   }
 
-  /// Returns a copy that has only the selected transactions, and no reads from the others. This never introduces a
-  /// violation.
+  /// Returns a copy with only the selected transactions, dropping the reads of versions that the others wrote.
+  /// This never introduces a violation.
   func restricted(to kept: (Int) -> Bool) -> CommittedTransactions {
     var result = CommittedTransactions(isLists: isLists, keyCount: keyCount, originalKeys: originalKeys)
     var newVersions = [Int32](repeating: -1, count: versionKeys.count)

@@ -2,9 +2,9 @@ import DistCheckGraphs
 
 /// Finds a cycle that explains why a few transactions violate an isolation level.
 ///
-/// It first infers the write orders that no read shows: if one order of two writers closes a cycle, the other must
-/// hold. This is polynomial but slow, and is meant for the few transactions that remain once the irrelevant ones are
-/// dropped.
+/// It first infers the write orders that the reads do not reveal: if ordering two writers one way would create a cycle,
+/// they must be in the opposite order. This is polynomial but slow, and is meant for the few transactions that remain
+/// once the irrelevant ones are dropped.
 struct CycleFinder {
   let committed: CommittedTransactions
   let level: IsolationLevel

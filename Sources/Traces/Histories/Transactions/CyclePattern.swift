@@ -7,8 +7,8 @@ struct CyclePattern {
   /// The kinds of edges that the cycle may have, besides session and real-time edges.
   var kinds: Set<Dependency.Kind>
   var lengths: ClosedRange<Int>
-  /// The automaton's transition function, which returns nil if an edge is not allowed. State 0 follows the first edge,
-  /// and state 2 accepts.
+  /// The automaton's transition function, which returns nil if an edge is not allowed. The automaton is in state 0
+  /// after the cycle's first edge, and state 2 is the accepting state.
   var step: @Sendable (_ state: Int, _ isAntiDependency: Bool) -> Int?
 
   private static let all: Set<Dependency.Kind> = [.writeWrite, .writeRead, .readWrite]

@@ -20,10 +20,10 @@ struct Dependency {
 }
 
 extension IsolationLevel {
-  /// Whether one dependency may follow another in a cycle that the level forbids.
+  /// Whether a cycle in which `second` directly follows `first` can still be forbidden at this isolation level.
   ///
-  /// Adya 1999: serializability forbids all cycles, snapshot isolation those without two neighbouring
-  /// anti-dependencies.
+  /// Serializability forbids all cycles, whereas snapshot isolation allows those that have two consecutive
+  /// anti-dependencies (Adya 1999).
   func forbids(_ first: Dependency.Kind, then second: Dependency.Kind) -> Bool {
     switch rule {
     case .snapshot: !(first == .readWrite && second == .readWrite)

@@ -173,8 +173,8 @@ extension HistoryRelations {
     return length
   }
 
-  /// Records an invalid list read. It reports any elements that are invalid on their own, and falls back on the problem
-  /// `otherwise`.
+  /// Records an invalid list read. If any elements are invalid on their own, it reports those. If not, it reports the
+  /// kind of problem given in `otherwise`.
   mutating func noteWrong(_ read: ListOrders.Found, node: Int, otherwise: ReadProblem.Kind, other: Int?) {
     var isExplained = false
     var seen: Set<Int32> = []

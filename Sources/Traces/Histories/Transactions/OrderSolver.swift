@@ -1,10 +1,10 @@
-/// Looks for a total order of events that has given edges and satisfies clauses of the form "a before b, or c before d,
-/// or …".
+/// Looks for a total order of events that respects a given set of edges and satisfies clauses of the form "a before b,
+/// or c before d, or …".
 ///
 /// Literals are edges. The search learns from conflicts as SAT solvers do (Marques-Silva and Sakallah 1996), and
-/// maintains a topological order as edges are added and removed (Pearce and Kelly 2007). A cycle is a conflict among
-/// its literals. This form of serializability is the polygraph of Papadimitriou 1979, and the method of solving it is
-/// that of Cobra (Tan et al. 2020).
+/// maintains a topological order as edges are added and removed (Pearce and Kelly 2007). If the edges form a cycle, the
+/// literals on that cycle are a conflict. This form of serializability is the polygraph of Papadimitriou 1979, and the
+/// method of solving it is that of Cobra (Tan et al. 2020).
 struct OrderSolver {
   /// The events, in an order that respects all current edges.
   private(set) var order: [Int32]

@@ -1,9 +1,9 @@
 /// Maps a key and a value to a number that describes the write of that value, usually an ``Entry``. It is a hash table
-/// with open addressing and 12 bytes a slot.
+/// with open addressing and 12 bytes per slot.
 ///
-/// Most values in a history are written once, and their numbers grow with time. So each value first gets a slot indexed
-/// by its number alone, which keeps neighbours in time close in memory. Only values written to several keys go to the
-/// hash table.
+/// Most values in a history are written once, and value ids increase over time. So each value is first stored in an
+/// array indexed by its id alone, which keeps values that were written at about the same time close together in memory.
+/// Only values written to several keys go to the hash table.
 struct VersionTable {
   private var directKeys: [Int32]
   private var directEntries: [Int32]
@@ -66,8 +66,9 @@ struct VersionTable {
 extension VersionTable {
   /// What is known about the writes of one value to one key, packed into 32 bits.
   ///
-  /// A version is stored as itself, and an invisible writer as its bitwise complement. The two extremes of `Int32`
-  /// stand for ``missing`` and ``ambiguous``.
+  /// A committed version is stored as its index. If the writer failed or overwrote the value itself, the entry is the
+  /// bitwise complement of that transaction's history index. The two extremes of `Int32` stand for ``missing`` and
+  /// ``ambiguous``.
   struct Entry: Equatable {
     fileprivate let bits: Int32
 

@@ -1,7 +1,8 @@
 /// Finds the anomalies of a Kafka-like log, following Jepsen's test of Redpanda (Kingsbury 2022).
 ///
-/// Offsets may have gaps, so a poll skips an offset only if a send or another poll shows a record there. A poll reveals
-/// the log whatever happens to its transaction, but delivers its records only if the transaction commits.
+/// Offsets may have gaps, so a poll counts as skipping an offset only if a send or another poll shows that there is a
+/// record at that offset. A poll's result is evidence of the log's contents even if its transaction aborts, but its
+/// records count as delivered only if the transaction commits.
 struct KafkaAnomalies {
   typealias Record = KafkaStep.Record
   /// A record's offset and value, and the operation that observed the record at that offset.

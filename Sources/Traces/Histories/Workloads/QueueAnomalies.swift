@@ -115,8 +115,8 @@ struct QueueAnomalies {
   private mutating func findLost(_ queue: Queue) {
     let history = history
     let operations = operations
-    // Dequeues that overlap the last empty dequeue may have taken effect before it, so they do not stop it from
-    // counting as the last.
+    // A dequeue that found the queue empty still counts as the last one if other dequeues overlap it, since they may
+    // have taken effect before it.
     guard
       let last = queue.empty.last(where: { operations[$0].span.isFinal || queue.lastTake < operations[$0].span.end })
     else {

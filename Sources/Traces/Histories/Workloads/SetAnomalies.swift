@@ -18,7 +18,7 @@ struct SetAnomalies {
     /// The latest read, by start time, that returned the element. `lastAbsent` is the latest read that did not.
     var lastPresent: Int?
     var lastAbsent: Int?
-    /// How many of the most recent reads in a row returned the element.
+    /// The number of consecutive reads that returned the element, counting back from the most recent read.
     var streak = 0
     /// Like `streak`, but counting only final reads.
     var finalStreak: Int = 0
@@ -225,8 +225,8 @@ struct Latencies {
   /// Records how long one element took to become visible.
   ///
   /// - Parameters:
-  ///   - start: The event after which the element was known.
-  ///   - end: The beginning of the last operation that missed it.
+  ///   - start: The event after which the element was known to have been added.
+  ///   - end: The beginning of the last operation that did not see the element.
   mutating func add(from start: Int32, to end: Int32) {
     all.append(times.isEmpty ? Int(end - start) : Int(clamping: Int128(times[Int(end)]) - Int128(times[Int(start)])))
   }

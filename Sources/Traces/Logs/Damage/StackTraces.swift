@@ -1,10 +1,11 @@
 /// Recognises the lines of a stack trace that quote source code or data, and so can look like events.
 struct StackTraces {
-  /// The column of `File` in the last frame of a Python traceback, while the source code of that frame may follow.
+  /// The column at which the word `File` starts in the most recent frame of a Python traceback. It is nil unless the
+  /// next line could be that frame's source code.
   private var frameColumn: Int?
 
-  /// Whether a line is a frame of a Python traceback, the source code below a frame, or the exception at its end.
-  /// Pass the lines in their order.
+  /// Whether a line is a frame of a Python traceback, the source code below a frame, or the exception at its end. Call
+  /// this for each line in file order.
   mutating func isFrame(_ line: [UInt8]) -> Bool {
     if let quote = line.firstIndex(of: UInt8(ascii: "\"")), line[..<quote].ends(with: "  File ".utf8),
       line[(quote + 1)...].drop(while: { $0 != UInt8(ascii: "\"") }).starts(with: "\", line ".utf8)

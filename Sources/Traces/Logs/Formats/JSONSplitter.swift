@@ -1,4 +1,4 @@
-/// Splits out JSON objects that do not have exactly one line each: pretty-printed objects, several objects in a line,
+/// Extracts JSON objects that are not written one per line: pretty-printed objects, several objects on the same line,
 /// and the elements of an array.
 ///
 /// The splitter only counts brackets, and leaves syntax errors to the parser.

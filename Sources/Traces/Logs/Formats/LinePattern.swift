@@ -1,6 +1,6 @@
 /// A regular expression with named groups.
 ///
-/// Normally one line is matched at a time. An expression that spans several lines says so with `\n`, as in ShiViz.
+/// Normally one line is matched at a time. To match several lines, an expression must contain `\n`, as in ShiViz.
 struct LinePattern {
   private let regex: Regex<AnyRegexOutput>
   /// The number of lines that one match covers.

@@ -129,8 +129,8 @@ final class ProgramOutput {
     return bytes.first == UInt8(ascii: "{") && record.parse(bytes, file: file, line: line) == nil ? record : nil
   }
 
-  /// Splits a line such as `2026-01-02T03:04:05.000Z stdout F text`. A piece that is not the last has `P` instead of
-  /// `F`.
+  /// Splits a line such as `2026-01-02T03:04:05.000Z stdout F text`. If the container runtime has split a long line
+  /// into pieces, every piece but the last has `P` instead of `F`.
   private static func criParts(_ bytes: UnsafeRawBufferPointer) -> [Slice<UnsafeRawBufferPointer>]? {
     let parts = bytes.split(separator: 0x20, maxSplits: 3, omittingEmptySubsequences: false)
     guard parts.count == 4, ["stdout", "stderr"].contains(parts[1].text), ["F", "P"].contains(parts[2].text) else {

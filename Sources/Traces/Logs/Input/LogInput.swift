@@ -2,7 +2,7 @@ import DistCheckSystem
 
 /// Reads the lines of a file in constant memory, as UTF-8.
 ///
-/// The first bytes say whether the file is compressed, or in UTF-16.
+/// Compression and UTF-16 are detected from the first bytes of the file.
 public final class LogInput {
   /// The file's name, as the user gave it.
   public let name: String
@@ -83,7 +83,8 @@ public final class LogInput {
     }
   }
 
-  /// The next bytes of a binary file; fewer at its end, or if reading was stopped. They are valid until the next call.
+  /// Returns the next `count` bytes of a binary file, or fewer if the file ends or reading was stopped. The bytes are
+  /// valid until the next call.
   package func bytes(_ count: Int, advances: Bool = true) throws(LogError) -> UnsafeRawBufferPointer {
     do { while end - first < count, !isAtEnd, try fill() {} } catch {
       var located = error

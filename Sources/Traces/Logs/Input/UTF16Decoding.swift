@@ -1,7 +1,7 @@
 /// Converts a source from UTF-16 to UTF-8. Windows PowerShell writes UTF-16 when output is redirected.
 final class UTF16Decoding: ByteSource {
   /// Whether a text with these first bytes is big-endian UTF-16, or nil if it is not UTF-16. Without a byte order mark,
-  /// the zero bytes of ASCII characters decide.
+  /// the byte order is inferred from the positions of the zero bytes in ASCII characters.
   static func isBigEndian(_ beginning: [UInt8]) throws(LogError) -> Bool? {
     if beginning.starts(with: [0xFF, 0xFE, 0, 0]) || beginning.starts(with: [0, 0, 0xFE, 0xFF]) {
       throw LogError("the file is encoded in UTF-32; convert it to UTF-8")
