@@ -10,8 +10,8 @@ public struct DriveOptions: ReflectedCodable, Sendable {
   /// The tour that covers every transition is skipped if the model has more states than this.
   public var maxStates: Int = 2_000_000
   public var timeoutMilliseconds: Int?
-  /// The actions that the code takes on its own. `hiddenSteps` is the number of such steps that can come before a step,
-  /// and after it.
+  /// The actions that the code under test takes without being asked. Up to `hiddenSteps` of these steps can come before
+  /// each requested step, and up to as many after it.
   public var hidden: [String] = []
   public var hiddenSteps: Int = 3
   /// The weights of actions in walks. For the other actions, each walk draws random weights of at most 1.

@@ -93,7 +93,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
   /// Whether all planned runs were made, something was compared, and nothing differed.
   public var agrees: Bool { verdict == .agrees }
 
-  /// The shrunk failure, for ``DriveOptions/replay``.
+  /// The failing run after shrinking, as text that can be passed to ``DriveOptions/replay``.
   public var replay: String? {
     finding.flatMap { $0.requests.isEmpty ? nil : $0.requests.joined(separator: "\n") + "\n" }
   }

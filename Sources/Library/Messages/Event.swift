@@ -52,7 +52,7 @@ public enum Event: ReflectedCodable, Sendable {
     public var index: Int
     public var name: String
     public var specification: String
-    /// Integer generic parameters, and stored constants, each with its value.
+    /// The integer generic parameters with their values. `constants` lists the stored constants in the same way.
     public var sizes: JSON
     public var constants: JSON
     public var expectation: String
@@ -186,8 +186,8 @@ public enum Event: ReflectedCodable, Sendable {
   public enum Comparison: ReflectedCodable, Sendable {
     /// The hashes of a build's first states, one for each block of states.
     ///
-    /// - Parameter endless: The part of the specification that did not terminate in the first state that was not
-    ///   hashed.
+    /// - Parameter endless: The part of the specification whose evaluation did not terminate. This happened in the
+    ///   first state that has no hash.
     case blocks(states: Int, hashes: [UInt64], endless: Int?)
     case state(hashes: [UInt64])
     case details(Details)

@@ -1,4 +1,5 @@
-/// The summary of the analysis for a reduced search, for the command. It is the first line of the analysis's file.
+/// A summary that tells the command what the analysis for a reduced search has found. It is stored in the first line of
+/// the analysis file.
 package struct ReductionSummary: ReflectedCodable, Sendable {
   /// Whether a trial has shown that partial-order reduction is worthwhile. `leavesOutValues` says the same about
   /// clearing dead fields and messages.

@@ -101,7 +101,7 @@ public struct Request: ReflectedCodable, Sendable {
     package var hasRing: Bool = false
     /// Whether to suggest lemmas for all sizes without proving them.
     package var onlySuggests: Bool = false
-    /// Whether only a short search and samples of the behaviour are wanted, for a proof for all sizes.
+    /// Whether to run only a short search and sample the model's behaviour, as input to a proof for all sizes.
     package var onlySamples: Bool = false
     /// The time limit of that short search.
     package var searchSeconds: Int = 2
@@ -128,9 +128,9 @@ public struct Request: ReflectedCodable, Sendable {
   public struct Exploring: ReflectedCodable, Sendable {
     /// The token of the execution; nil for a new execution.
     public var token: String?
-    /// The initial state of a new execution.
+    /// The index of the initial state from which a new execution starts.
     public var initial = 0
-    /// The titles of the steps to take first, stopping at a step that is not possible.
+    /// The titles of the steps to take first. If one of these steps is not possible, the remaining ones are not taken.
     public var titles: [String] = []
     /// The number of uniformly random steps to take first.
     public var randomSteps = 0
@@ -148,7 +148,7 @@ public struct Request: ReflectedCodable, Sendable {
   public struct Summary: ReflectedCodable, Sendable {
     /// The fields that are compared; nil for all.
     public var fields: [String]?
-    /// If set, the answer is only a path to this state.
+    /// If set, the response contains only a path to the state with this number.
     public var state: Int?
     public var maxStates = 200_000
 
@@ -171,7 +171,8 @@ public struct Request: ReflectedCodable, Sendable {
   }
 
   public struct Driving: ReflectedCodable, Sendable {
-    /// The command line that starts the driver. If it is empty, the answer has only examples of requests.
+    /// The command line that starts the driver. If it is empty, the response contains only examples of the requests
+    /// that a driver receives.
     package var command: [String]
     package var options: DriveOptions
     package var drivers: Int = 1
@@ -186,7 +187,7 @@ public struct Request: ReflectedCodable, Sendable {
   public struct LogWriting: ReflectedCodable, Sendable {
     public var seed: Int
     public var length: Int
-    /// Whether the log gets one mutation.
+    /// Whether to apply one mutation to the generated log.
     public var mutates: Bool
     /// If set, the logs cover all transitions, in a model of at most this many states.
     public var tourLimit: Int?
@@ -204,7 +205,7 @@ public struct Request: ReflectedCodable, Sendable {
     public var paths: [String]
     public var names: [String]
     public var configurations: [String]
-    /// A regular expression for lines that are text, in place of the mapping's.
+    /// A regular expression for parsing plain-text lines. It overrides the pattern of the log mapping.
     public var pattern: String?
     /// The first line of a log that can be read only once.
     public var firstLine: String?
@@ -355,9 +356,10 @@ public struct Request: ReflectedCodable, Sendable {
     package var analyzesSize: Bool = false
     /// The number of seconds after which the progress includes suggestions, or nil if it never does.
     package var adviceDelay: Int?
-    /// Where the Markov model is to be written, if there are quantities. Nil leaves them out.
+    /// The file to write the Markov model to, if the model has quantities. If this is nil, the quantities are skipped.
     package var markovFile: String?
-    /// Whether the user has named a strategy or a storage. Exploring the Markov model then never replaces the search.
+    /// Whether the user has explicitly chosen a search strategy or a storage mode. Exploring the Markov model then
+    /// never replaces the search.
     package var demandsSearch: Bool = false
     /// If set, nothing is checked. The answer translates these state and choice numbers of a Markov model into states
     /// and steps.

@@ -2,7 +2,7 @@
 public struct ExplanationReport: Sendable {
   public static let schema = 1
 
-  /// A condition of the source that was false.
+  /// A condition in the source code that was false.
   public struct Reason: Sendable {
     public var line: Int
     public var column: Int
@@ -11,7 +11,8 @@ public struct ExplanationReport: Sendable {
     public var values: [String]
     /// The instance of the action that this reason applies to, or one example.
     public var instance: String
-    /// How often the condition was evaluated in the examined states. `failed` counts how often it was the deciding one.
+    /// How often the condition was evaluated in the examined states. `failed` counts how often it was the false
+    /// condition that decided the result.
     public var evaluated: Int
     public var failed: Int
     /// Whether all properties also hold without the condition; nil if that was not tried.
@@ -45,7 +46,7 @@ public struct ExplanationReport: Sendable {
   public var isPossible: Bool?
   /// For an action that is never enabled, a minimal set of guard conditions that are never true together.
   public var conflict: [String] = []
-  /// Why satisfiability is unknown: a part of the code has no translation.
+  /// Why `isPossible` is unknown, if part of the code could not be translated into formulas.
   public var refusal: String?
 
   public init(

@@ -43,7 +43,8 @@ public struct ExplorationReport: Sendable {
   public var steps: [Step]
   /// The actions that have no enabled instance.
   public var disabled: [String]
-  /// For some disabled actions, the condition that would enable them: `phase[rm0] were working`.
+  /// For some disabled actions, the condition that would enable them. The text is worded to follow "if", as in
+  /// `phase[rm0] were working`.
   public var conditions: [String: String]
   /// The names of the state and step properties that the user can search for.
   public var properties: [String]

@@ -21,7 +21,7 @@ public struct FallaciesReport {
   public enum Outcome {
     /// A property is violated. `faults` lists the smallest combinations of faults that suffice.
     case breaks(property: String, faults: [FaultCount], states: Int, replayCommand: String)
-    /// - Parameter isLimited: Whether there could have been more faults than were tried.
+    /// - Parameter isLimited: Whether the result covers only up to `limit` faults, rather than any number of faults.
     case holds(faults: [FaultKind], isLimited: Bool)
     /// The model already lets messages take any amount of time and overtake each other.
     case isInModel

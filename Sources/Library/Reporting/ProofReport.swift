@@ -85,8 +85,8 @@ public struct ProofReport: Sendable {
     anySize?.isProved != false && properties.allSatisfy { $0.verdict == .proved || $0.isStrengthening }
   }
 
-  /// Whether something is proved only for the runs in which no step overflows or fails. A proof that was stopped may
-  /// not have looked for such steps.
+  /// Whether some property is proved only for the runs in which no step overflows or fails. A proof that was stopped
+  /// may not have looked for such steps.
   package var excludesFailingSteps: Bool {
     properties.contains { $0.verdict == .proved } && (!failures.isEmpty || stopReason != nil)
   }

@@ -9,7 +9,8 @@ struct Remarks {
 
   var all: [String] {
     if let scenario = report.scenario, scenario.trace == nil, report.expectation.outcome == "holds" { return [] }
-    // Models usually expect to hold, so the headline already says enough about an unexpected violation.
+    // Most models are expected to hold. If such a model does not, the headline already says so, and a remark about the
+    // unmet expectation would add nothing.
     let expectsToHold = report.expectation.outcome == "holds"
     var remarks = report.expectation.mismatches.filter {
       report.verdict != .inconclusive && !(expectsToHold && $0.contains(", but it "))

@@ -39,7 +39,7 @@ extension Report: JSONRecord {
   public var json: JSON {
     let json = Self.keys.json(of: self)
     guard spilledBytes > 0 else { return json }
-    // After spilling, the search does not know which states were new.
+    // Once the search has spilled states to disk, it cannot tell how many new states each action has found.
     return json.replacing("actions", by: actions.map { $0.json.replacing("newStates", by: .null) }.json)
   }
 
@@ -157,7 +157,8 @@ extension Report.Trace: JSONRecord {
   public var json: JSON {
     var rest = self
     rest.steps = []
-    // Neighbouring steps have most of their state in common, and a trace can have millions of them.
+    // Share the JSON of consecutive steps, because their states are mostly the same, and a trace can have millions of
+    // steps.
     var shared: [JSON] = []
     for step in steps { shared.append(step.json.sharing(with: shared.last ?? .null)) }
     return Self.keys.json(of: rest).replacing("steps", by: .array(shared))
@@ -178,8 +179,8 @@ extension Report.Trace: JSONRecord {
     return copy
   }
 
-  /// The trace without presentation hints. In its step titles, a late request is spelt as it is in the step's
-  /// arguments, because scripts may compare titles.
+  /// The trace without presentation hints. A request whose caller has stopped waiting appears in step titles as
+  /// `too late`, as it does in the step's arguments, because scripts may compare titles.
   var withoutPresentation: Report.Trace {
     var copy = self
     copy.presentation = .blank

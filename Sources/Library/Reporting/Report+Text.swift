@@ -26,8 +26,8 @@ extension Report {
     return "\(style.bold(model)): \(colored)"
   }
 
-  /// The evaluation error, with its location unless the trace shows that. A message such as "it is not symmetric"
-  /// always needs the location as its subject.
+  /// The error message, prefixed with the action or property that failed if there is no trace to show that. A message
+  /// such as "it is not symmetric" always gets the prefix, so that the reader knows what "it" refers to.
   private func failure(_ fault: Fault) -> String {
     fault.trace == nil || fault.message.hasPrefix("it ") ? "\(fault.place): \(fault.message)" : fault.message
   }
@@ -95,7 +95,7 @@ extension Report {
     }
   }
 
-  /// Whether the model may stop in every state, so that "no deadlock" says nothing about it.
+  /// Whether the model allows a run to stop in any state, in which case "no deadlock" would be meaningless.
   package func ignoresDeadlocks(_ traits: ModelTraits?) -> Bool { traits?.mayStop ?? false }
 
   /// The name and location of an action: `Up (guard at counter.swift:12)`.

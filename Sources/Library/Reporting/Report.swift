@@ -186,7 +186,7 @@ public struct Report: Equatable, Sendable {
     /// The kind of fault, if the action is a fault.
     public var fault: String?
     public var changes: [Change] = []
-    /// In a loop, the fairness assumptions that this step satisfies.
+    /// For a step in the loop of a liveness counterexample, the fairness assumptions that this step satisfies.
     public var fairness: [String] = []
     /// The process that takes the step, and the messages that it sends and receives.
     public var interaction = Interaction()

@@ -24,7 +24,7 @@ package enum Status: Int, Sendable {
     return order.first { statuses.contains($0) } ?? .success
   }
 
-  /// The exit code of random walks: success if they do not contradict what is expected.
+  /// The exit code of a simulation, which is `success` if the random walks do not contradict the model's expectation.
   package init(of report: SimulationReport) {
     switch (report.verdict, report.violatedProperty?.kind) {
     case (.inconclusive, _) where report.stopReason == .interrupt: self = .inconclusive

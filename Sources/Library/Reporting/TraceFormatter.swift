@@ -109,7 +109,7 @@ extension Report.Trace {
     TraceFormatter(trace: self, style: style, isFull: isFull, columns: columns).text
   }
 
-  /// The parts of the initial state that a reader needs.
+  /// The lines of the initial state, without the fields that are irrelevant to the counterexample.
   package var openingLines: [Report.Line] {
     steps.first?.lines.filter { !presentation.irrelevant.covers($0.path) } ?? []
   }

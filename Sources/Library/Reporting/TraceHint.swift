@@ -30,7 +30,8 @@ struct TraceHint: Equatable {
       let type = types[match.1], let capacity = Int(match.2)
     else { return [] }
 
-    // The field's path omits the keys of maps, so it is only a Swift expression if it leads straight to the elements.
+    // The field's path omits the keys of maps, so it is a valid Swift expression only if it reaches the container
+    // without passing through a map.
     let field = match.3
     let value = field.split(separator: ".").reduce(fault.trace?.steps.first?.state ?? .null) { $0[String($1)] }
     let raise = "raise the capacity in the type of \(field)"

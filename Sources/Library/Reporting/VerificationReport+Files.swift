@@ -15,7 +15,7 @@ extension VerificationReport {
     /// The number of lines without fields, such as those of a stack trace. `otherText` has the first few.
     public var other = 0
     public var otherText: [Place] = []
-    /// A last line that was left out, with the reason as its text.
+    /// The file's last line, if it was cut off and therefore ignored. Its `text` holds the reason.
     public var cutOff: Place?
 
     package init(name: String, log: String) {
@@ -28,7 +28,8 @@ extension VerificationReport {
     public enum Means: String, Codable, Sendable { case lines, clocks, messages, spans, times }
 
     public var processes = 1
-    /// The information that orders the lines. Empty if nothing orders the lines of different processes.
+    /// The kinds of information that were used to order the lines, such as clocks or messages. Empty if nothing orders
+    /// the lines of different processes.
     public var means = [Means.lines]
     public var skew: Double?
     /// Whether the log was rejected without trying every event order, because some events appeared to commute.

@@ -60,7 +60,7 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   public var ordering = Ordering()
   /// Sentences about assumptions, and about input that was left out or not understood.
   public var notes: [String] = []
-  /// For `--html`, the last events.
+  /// The last events of the log, for the diagram that `--html` draws.
   package var timeline: [Moment] = []
 
   /// All fields except those that are encoded separately.

@@ -2,7 +2,7 @@ import DistCheckKernel
 @_exported import DistCheckProofs
 import DistCheckSearch
 
-// Proofs and explanations do not import the search. This module joins them with it.
+// The modules for proofs and explanations do not import the search module. This module connects them to it.
 
 extension Prover {
   /// Proves the invariants of a system.

@@ -5,7 +5,7 @@ struct Attempt {
   enum Premises {
     /// The claim itself, and the guard without its quantifiers. That is enough for most steps.
     case own
-    /// The claim, and the lemmas that read no other fields than the claim and the step do.
+    /// The claim, and the lemmas that read only fields which the claim or the step also reads.
     case related
     /// The claim, and the lemmas that contain no counts.
     case uncounted
@@ -30,9 +30,9 @@ struct Attempt {
   var isBounded: Bool { depth != nil && !usesModels }
   var hasAllAxioms: Bool { style.extras.isSuperset(of: [.quorums, .smallCounts]) }
 
-  /// The Z3 options for this attempt. Relevancy varies with the seed, because a few proofs need instances for
-  /// "irrelevant" terms, which slow down all other proofs. The older arithmetic solver is faster when numbers are
-  /// mostly just compared.
+  /// The Z3 options for this attempt. Some seeds turn off Z3's relevancy filter, because a few proofs need quantifier
+  /// instances for terms that it considers irrelevant. Those instances slow down all other proofs. The older arithmetic
+  /// solver is faster when numbers are mostly just compared.
   func options(seed: Int) -> String {
     [
       "random_seed \(seed)", "relevancy \(seed % 4 == 3 && !style.hasThresholds ? 0 : 2)", "mbqi \(usesModels)",
@@ -61,14 +61,15 @@ struct Attempt {
     directed(.lemmas, effort: 700, depth: 10, exposesKeys: true),
   ]
 
-  /// Further attempts for the cases of a step that has no small counterexample. The work that a hard case needs varies
-  /// several times over with the random seed, so a proof must not depend on one lucky attempt.
+  /// Further attempts for the cases of a step that has no small counterexample. A hard case can take several times more
+  /// work with one random seed than with another, so a proof must not depend on one lucky attempt.
   static let retries: [Attempt] = [
     directed(.earlier, effort: 1500, depth: 8), directed(.earlier, effort: 3000, depth: 7),
     directed(.lemmas, effort: 3000, depth: 8),
   ]
 
-  /// The last attempts for the cases of a step, which replace integers with pure orders.
+  /// The last attempts for the cases of a step. They replace integers with pure orders, which have an order and a
+  /// successor function but no other arithmetic.
   static let ordered: [Attempt] = [directed(.earlier, effort: 1500, depth: 8), directed(.all, effort: 1500, depth: 8)]
     .map {
       var attempt = $0

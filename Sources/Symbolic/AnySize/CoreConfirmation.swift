@@ -18,7 +18,7 @@ final class CoreConfirmation {
   /// - Parameters:
   ///   - attempt: The attempt that found the first answers. Other options are tried if it now gives no answer.
   ///   - seed: The random seed of that attempt.
-  /// - Returns: For each query, whether Z3 has refuted it again. Without that, the first answer must not be used.
+  /// - Returns: For each query, whether Z3 has refuted it again. If not, the first answer must not be used.
   /// - Throws: `SolverError` if a query turns out to be satisfiable.
   func confirm(_ reduced: [Query], foundBy attempt: Attempt, seed: Int = 0) throws -> [Bool] {
     var isConfirmed = reduced.map { _ in false }

@@ -18,7 +18,7 @@ extension GenericInduction {
     }
   }
 
-  /// Stores an argument for an obligation if all its cases have one.
+  /// Combines the proofs of an obligation's cases into a proof of the obligation, provided that every case is proved.
   private func combine(_ cases: [Obligation], into obligation: Obligation) {
     let found = cases.compactMap(argument)
     guard found.count == cases.count else { return }

@@ -1,4 +1,4 @@
-// Sends proof obligations to Z3, and stores the arguments that it finds.
+// Sends proof obligations to Z3, and stores the proofs (`Argument`) that it finds.
 extension GenericInduction {
   /// Z3's "unsat" answer to one query of a batch, with its unsat core.
   private struct Refutation {
@@ -36,8 +36,8 @@ extension GenericInduction {
     return zip(refutations, isConfirmed).filter(\.1).map(\.0)
   }
 
-  /// Whether a claim gets the attempts that choose among lemmas and split steps. Inferred lemmas do not, because they
-  /// are small and often false.
+  /// Whether to try the attempts that select a subset of the lemmas and split a step into cases. They are not used for
+  /// inferred lemmas, which are small and often false.
   func isDirected(_ claim: Claim) -> Bool {
     claim.kind != .inferred && system.claims.contains { $0.kind == .written }
   }
@@ -46,7 +46,7 @@ extension GenericInduction {
     if let known = arguments[obligation.step], known.premises.isSubset(of: obligation.premises) { known } else { nil }
   }
 
-  /// Asks about several obligations at once, and stores the arguments that are found.
+  /// Sends a batch of obligations to Z3, and stores the proofs that it finds.
   @discardableResult
   func make(_ attempt: Attempt, seed: Int, for obligations: [Obligation]) throws -> [Solvers.Answer] {
     guard !isStopped(), !obligations.isEmpty else { return [] }
@@ -57,7 +57,8 @@ extension GenericInduction {
         given: premises.map { obligation.weakened($0, for: attempt) }, attempt.style)
     }
 
-    // Without any order, a query in that style would only repeat an earlier attempt.
+    // If no integers were replaced by a pure order, a query in the `usesOrders` style would only repeat an earlier
+    // attempt, so skip it.
     let asked = queries.indices.filter { !attempt.style.usesOrders || !queries[$0].encoding.orders.isEmpty }
     var answers = queries.map { _ in Solvers.Answer.unknown }
     for (index, answer) in zip(asked, try solvers.ask(asked.map { queries[$0].script }, attempt, seed: seed)) {
@@ -82,7 +83,8 @@ extension GenericInduction {
     var isDone: Bool { open.isEmpty || isImplied }
     func makeAll(_ attempts: [Attempt], for wanted: [Obligation]) throws {
       for (seed, attempt) in attempts.enumerated() where !isDone {
-        // Skip the implication if the attempt assumes only the claim itself, which an implication must not assume.
+        // The alternative obligation says that lemmas imply the claim, so it must not assume the claim. Skip it if the
+        // claim is the attempt's only premise.
         let asked = wanted.filter {
           argument(for: $0) == nil && (attempt.premises != .own || $0.step != alternative?.step)
         }

@@ -1,6 +1,7 @@
 // Looks for a counterexample or a proof when the quick attempts have left an obligation undecided.
 extension GenericInduction {
-  /// An effort rather than a time, so that a busy machine pauses at the same query as an idle one.
+  /// How much solver work is allowed before the proof pauses to request a search for a violation. The limit counts Z3's
+  /// effort rather than time, so that a busy machine pauses at the same query as an idle one.
   private static let workBeforeSearch: Int = 40_000
 
   func requestSearchIfDue(for gap: Gap) throws {
@@ -12,7 +13,7 @@ extension GenericInduction {
     throw SearchRequest()
   }
 
-  /// Returns an argument that no step breaks the claim. If there is none, returns nil and stores the findings in `gap`.
+  /// Returns a proof that no step breaks the claim. If no proof is found, returns nil and stores the findings in `gap`.
   func exclude(_ obligation: Obligation, _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
     if let known = argument(for: obligation) { return known }
     try requestSearchIfDue(for: gap)
@@ -49,7 +50,8 @@ extension GenericInduction {
       if gap.isBeyondAxioms { break }
     }
 
-    // Pure orders come last, so they cannot disturb a proof that the other attempts find.
+    // The attempts that replace integers with pure orders come last, so that they cannot disturb a proof that the other
+    // attempts find.
     guard gap.sizes == nil, !gap.isBeyondAxioms, gap.claim.kind != .inferred else { return nil }
     try tryParts(of: [obligation], with: Attempt.ordered)
     return argument(for: obligation)

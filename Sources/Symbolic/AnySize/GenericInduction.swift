@@ -61,7 +61,7 @@ package final class GenericInduction {
   /// If this is set, a proof with written lemmas throws one ``SearchRequest``: as soon as a step breaks a property or a
   /// written lemma, or when a query that the quick attempts could not decide is still open after `workBeforeSearch`.
   ///
-  /// Without the broken lemma, each lemma that depends on it fails in turn, which can take all the remaining time.
+  /// Once a broken lemma is dropped, each lemma that depends on it fails in turn, which can use up the remaining time.
   package var requestsSearch: Bool = false
   package var queryCount: Int { solvers.queryCount + confirmation.queryCount }
 
@@ -91,7 +91,7 @@ package final class GenericInduction {
     var claims: [Claim] = system.claims + lemmas
     var gaps: [Gap] = []
     var open: [String] = []
-    // The properties are already proved by then, so a search could not refute them.
+    // By the time all written lemmas are tried, the properties are already proved, so a search could not refute them.
     if allWritten {
       hasHesitated = true
       requestsSearch = false

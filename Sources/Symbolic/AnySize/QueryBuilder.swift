@@ -4,7 +4,8 @@ final class QueryBuilder {
   private let cache: EncodingCache = EncodingCache()
   private var knownFields: [Term: Set<Symbol>] = [:]
 
-  /// Inference tries many sets of premises, so the cache is emptied when a style has this many.
+  /// The maximum number of cached encodings for each style. Lemma inference tries many sets of premises, so a style's
+  /// cache is emptied when it reaches this limit.
   private static let maxEncodings: Int = 200
 
   func query(_ last: Term, given premises: [Term], _ style: Encoding.Style) -> Query {

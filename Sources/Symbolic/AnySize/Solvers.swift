@@ -23,8 +23,8 @@ final class Solvers {
     var options: String
     var isBounded: Bool = false
 
-    /// The limit that stops work which Z3 does not count. Bounded attempts do little such work, so their limit is far
-    /// beyond anything that a slow or busy machine needs.
+    /// The limit on processor time, which stops work that Z3's resource count does not measure. Bounded attempts do
+    /// little such work, so their limit is far beyond anything that a slow or busy machine needs.
     var processorTime: Duration { isBounded ? .milliseconds(20 * effort) + .seconds(20) : .milliseconds(4 * effort) }
   }
 
@@ -87,8 +87,8 @@ final class Solvers {
     return instances
   }
 
-  /// The value of an expression in the solver's model, after a single script of an unbounded attempt was
-  /// found to be satisfiable.
+  /// The value of an expression in the solver's model. Call this only after a batch of one script, from an unbounded
+  /// attempt, was found to be satisfiable.
   func value(of expression: String, completing: Bool = false) throws -> Int? {
     let text = try words("(eval \(expression) :completion \(completing))", of: solvers[0]).joined()
     return Bool(text).map { $0 ? 1 : 0 } ?? Int(text)
@@ -124,7 +124,8 @@ final class Solvers {
   private func answer(_ script: String, by solver: Z3, _ settings: Settings, timeout: Duration) throws -> Answer {
     guard !isStopped() else { return .unknown }
 
-    // `(reset)` creates the next search engine, which reads some options only at that moment.
+    // Set the options first, because `(reset)` creates a new solver engine inside Z3, which reads some options only
+    // when it is created.
     guard try set(Self.unlimited + settings.options, of: solver) else { return .unknown }
     var errors = solver.evaluate("(reset)")
     guard try set("\(Self.unlimited)(set-option :unsat_core true)", of: solver) else { return .unknown }

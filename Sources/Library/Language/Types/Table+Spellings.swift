@@ -14,8 +14,8 @@ extension Table {
 
   /// The keys with their values: `for (key, value) in map.entries`.
   ///
-  /// This module does not make the map itself a sequence. In `map.contains { $0.key == k }`, `$0` is a value, and
-  /// the compiler could silently take it for an entry instead.
+  /// This module does not make the map itself a sequence. In `map.contains { $0.key == k }`, `$0` is a value, and if
+  /// the map were a sequence of entries, the compiler could silently treat `$0` as an entry instead.
   @inlinable @inline(__always) @_disfavoredOverload
   public var entries: EntryView { EntryView(self) }
 

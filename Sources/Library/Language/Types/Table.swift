@@ -1,13 +1,13 @@
 import DistCheckKernel
 
-/// A map whose type need not say how many keys there are: `Ballot.Map<Value?>`, `Color.Map<Bool>`.
+/// A map whose type does not have to state the number of keys: `Ballot.Map<Value?>`, `Color.Map<Bool>`.
 ///
 /// Swift cannot calculate the size of an array from the type of its keys. So a table has room for `room + 1` values,
 /// which may be more than it needs. A search stores only the values of actual keys. An ``Enumeration`` gets room for 8
 /// cases, and a ``Bounded`` for the numbers from 0 to its upper bound. For more keys, use ``Map``.
 @frozen
 public struct Table<Key: Finite, let room: Int, Value> {
-  /// All values but the last, which follows them directly in memory.
+  /// All values except the last one, which is stored in `last`, directly after them in memory.
   @usableFromInline var first: InlineArray<room, Value>
   @usableFromInline var last: Value
 

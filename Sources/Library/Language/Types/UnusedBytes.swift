@@ -89,8 +89,8 @@ enum UnusedBytes {
   static func discover(_ type: Any.Type) -> Blanks? {
     let layout: Layout
     do { layout = try Layout.of(type) } catch {
-      // The message cannot name a field, because this container is a temporary. In the state, the type would have been
-      // rejected before the search.
+      // The message cannot name a field, because this container is a temporary. If the container were part of the
+      // state, its type would have been rejected before the search.
       specificationFailure("the elements of a container must have a finite type")
     }
     let unusedBytes = Blanks(layout)

@@ -8,11 +8,12 @@ import DistCheckRuntime
 final class BehaviourDigest {
   private let system: TransitionSystem
   private let scan: SuccessorScan
-  /// The indices of the actions, in the order that the original system has.
+  /// The indices of the actions, in the order of the original system's actions.
   private let actions: [Int]
   private let properties: [(index: Int, atoms: [TemporalProperty.Atom])]
 
-  /// Returns nil if the system lacks an action or a property of the original, or has other actions or states.
+  /// Returns nil if the system lacks an action or a property of the original, has extra actions, or has states of a
+  /// different size.
   init?(of system: TransitionSystem, like original: TransitionSystem) {
     let actions = original.actions.compactMap { action in system.actions.firstIndex { $0.name == action.name } }
     let properties = original.properties.compactMap { property in

@@ -4,7 +4,7 @@ import DistCheckSystem
 
 extension Model {
   /// Withdraws the verdict "holds" if it depends on the iteration order of a set or a dictionary, and adds a remark if
-  /// the test of that was incomplete.
+  /// only a sample of the states could be tested.
   ///
   /// - Parameter system: This model's system, without reductions.
   package func checkIterationOrder(in system: TransitionSystem, _ result: inout CheckResult, stepLimit: Int = 1 << 14) {

@@ -22,7 +22,7 @@ final class OrderCheck {
   private let system: TransitionSystem
   private let limit: EvaluationLimit = EvaluationLimit(.seconds(20))
   private var copies: [BehaviourDigest] = []
-  /// Memory that is held so that new sets get other addresses, which are their hash seeds.
+  /// Memory that stays allocated so that new sets get different addresses. A set's address is its hash seed.
   private var blocks: [UnsafeMutableRawPointer] = []
 
   private init(_ system: TransitionSystem) { self.system = system }
@@ -37,7 +37,7 @@ final class OrderCheck {
     let difference = check.firstDifference(in: sample, model)
     check.restoreOrder()
 
-    // An evaluation that the limit has cut short would look like a difference, so ignore the result.
+    // An evaluation that was cut short by the time limit would look like a difference, so ignore the result.
     if check.limit.isReached { return .sampled }
     guard let (place, entry) = difference else { return sample.isComplete ? .independent : .sampled }
 

@@ -29,7 +29,8 @@ class KeepingCoder: ValueCoder {
 final class IgnoredCoder: KeepingCoder {
   init(_ type: Any.Type) { super.init(type, .ignored) }
 
-  /// The coder of a weak reference, which cannot be copied as bytes, and is therefore always nil.
+  /// Creates the coder for a weak reference. Such a reference cannot be copied as bytes, so it is always decoded as
+  /// nil.
   convenience init(weakReferenceOfSize size: Int) {
     self.init(size == 8 ? Int.self : (Int, Int).self)
     keep([0, 0], as: 0)

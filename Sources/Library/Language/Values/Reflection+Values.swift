@@ -17,7 +17,8 @@ extension Reflection {
     "Swift.SuspendingClock",
   ]
 
-  /// The full name without its generic arguments. A type that is nested in a generic one keeps them.
+  /// The type's full name without its generic arguments. A type that is nested in a generic type keeps the outer type's
+  /// arguments.
   private var baseName: Substring {
     let name = String(reflecting: type)
     return name.hasSuffix(">") ? name.prefix { $0 != "<" } : name[...]

@@ -10,8 +10,8 @@ import Synchronization
 ///
 /// Positive outcomes, such as an enabled action, are sampled separately from negative ones, because either can be rare.
 final class RepetitionTest: Sendable {
-  /// The number of initial evaluations that are all tested. After them, the distance between samples doubles with each
-  /// stage.
+  /// The number of evaluations at the start that are tested without exception. After those, the interval between
+  /// samples doubles with each stage.
   private static var denseSamples: Int { 2_048 }
   private static var samplesPerStage: Int { 32 }
   private static var lastStage: Int { 8 }

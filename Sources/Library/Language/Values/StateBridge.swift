@@ -5,7 +5,7 @@ import DistCheckSystem
 /// Adapts a specification whose state has Swift collections or other pooled values. Its functions take Swift values,
 /// whereas the engine works on encoded states (*images*).
 struct StateBridge {
-  /// How much memory each thread may use for Swift values before it forgets them. Tests lower it.
+  /// How much memory each thread may use for Swift values before it empties its cache. Tests lower this limit.
   @TaskLocal static var cacheLimit: Int = 16 << 20
 
   let codec: ImageCodec
@@ -153,7 +153,8 @@ struct StateBridge {
     }
   }
 
-  /// Tests that the initial states do not depend on the order of a set that is created for them.
+  /// Tests that the initial states do not depend on the iteration order of a set that is created while they are
+  /// computed.
   func test(initialStates states: [[UInt64]], _ layout: Layout, compute: () -> [[UInt64]]) {
     // An `OrderCheck` compares the initial states itself.
     guard ValueCache.current.order == 0 else { return }

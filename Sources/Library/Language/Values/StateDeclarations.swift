@@ -10,8 +10,8 @@ public protocol IgnoredInState {}
 /// A class whose objects never change: `extension Connection: ConstantInState {}`.
 ///
 /// Objects are compared by their stored properties. Two objects with equal properties count as the same object, even
-/// for `===`, so give them an identifier if that matters. A change of an object is an evaluation error, if one of the
-/// sampled steps reveals it. The report lists the fields that hold such objects.
+/// for `===`, so give them an identifier if that matters. Modifying an object is an evaluation error, but distcheck
+/// checks for this only in a sample of the steps. The report lists the fields that hold such objects.
 public protocol ConstantInState: AnyObject {}
 
 /// A type with fields that distcheck should not look into. Fields are given by name, so they can be private.

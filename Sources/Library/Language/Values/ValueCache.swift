@@ -6,12 +6,13 @@ import DistCheckSystem
 /// A per-thread cache of the Swift values that have been decoded from pool entries.
 ///
 /// Each thread has its own values, because threads that share an array contend for its reference count. Values are
-/// always built from their contents, so nothing depends on how the first of several equal values came about.
+/// always built from their contents, so it does not matter which of several equal values was encoded first, or how that
+/// value was constructed.
 ///
 /// The cache keeps a reference to each value, so Swift copies the value's storage before it writes to it. A value that
 /// has the same bytes as a cached one therefore has the same content. `RepetitionTest` tests this on a sample.
 struct ValueCache {
-  /// The header of a cached value, which follows it in memory.
+  /// The header of a cache entry. The cached value follows the header in memory.
   private struct Entry {
     static var valueOffset: Int { 32 }
 

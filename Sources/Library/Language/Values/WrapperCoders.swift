@@ -5,7 +5,7 @@ import Synchronization
 /// Encodes an enum that has pooled values in its payloads, or has indirect cases.
 final class EnumCoder: ValueCoder {
   private let metadata: EnumMetadata
-  /// For each indirect case, the type that has the layout of its box.
+  /// For each indirect case, a type with the same layout as the heap box that holds the case's payload.
   private let boxes: [(any AnyBox.Type)?]
 
   init(_ type: Any.Type, _ metadata: EnumMetadata) {

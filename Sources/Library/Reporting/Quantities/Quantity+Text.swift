@@ -8,8 +8,8 @@ package func decimal(_ number: Double, digits count: Int = 7, _ rule: FloatingPo
   if number == 0 { return "0" }
   if number < 0 { return "-" + decimal(-number, digits: count, rule == .up ? .down : rule == .down ? .up : rule) }
 
-  // Swift prints the shortest text that parses back to the same number, which may be slightly too high or too low. For
-  // directed rounding, the text of the neighbouring number is on the safe side.
+  // Swift prints the shortest text that parses back to the same number, which may be slightly too high or too low. When
+  // rounding up or down, start from the next `Double` in that direction, so that the result is still a valid bound.
   let isShort = number < 1e15 && (number * 1024).rounded() == number * 1024 && "\(number)".count < 16
   let parts = "\(isShort ? number : rule == .up ? number.nextUp : rule == .down ? number.nextDown : number)".split(
     separator: "e")

@@ -94,7 +94,7 @@ package struct Quantity: Equatable, Sendable {
     /// The decisions in the first states that have a choice.
     package var decisions: [Decision] = []
     package var omittedDecisions = 0
-    /// Whether the paths end at the goal. Otherwise they end where they have missed it.
+    /// Whether the paths end at the goal. If false, each path ends at the point where it has missed the goal.
     package var reachesGoal: Bool
     /// The paths, with the most probable first.
     package var paths: [Path] = []
@@ -106,7 +106,8 @@ package struct Quantity: Equatable, Sendable {
   }
 
   package var question: Question
-  /// Whether the quantity meets its expected value or bounds. If it has none, it holds as soon as it has been computed.
+  /// Whether the quantity meets its expected value or bounds. A quantity without such an expectation holds as soon as
+  /// its value has been computed.
   package var verdict = CheckResult.Property.Verdict.leftOut
   package var value: Range?
   package var points: [Point] = []

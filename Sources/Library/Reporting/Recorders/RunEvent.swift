@@ -10,7 +10,8 @@ public enum RunEvent {
   /// A log was validated. `replayCommand` shows the longest behaviour that matches the log, or the one that violates a
   /// property.
   case verified(VerificationReport, replayCommand: String?)
-  /// Which goals the states of a model can reach. The command replays the behaviour that stays undecided.
+  /// Which goals the states of a model can reach. `replayCommand` replays a behaviour in which the outcome is never
+  /// decided.
   case outcomes(OutcomesReport, replayCommand: String?)
   /// Which invariants hold for any number of steps.
   case proved(ProofReport)
@@ -95,7 +96,7 @@ public enum RunEvent {
     }
   }
 
-  /// A model, or a file whose models are not known, that could not be checked.
+  /// A model that could not be checked, or a whole file if its models are not known.
   public struct NotChecked {
     public var specification: String
     public var model: String?

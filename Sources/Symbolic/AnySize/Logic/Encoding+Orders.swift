@@ -1,4 +1,4 @@
-// The terms that are written differently in the style `usesOrders`, before ``OrderAbstraction`` changes the sorts.
+// Special encodings of some terms for the `usesOrders` style. They apply before ``OrderAbstraction`` changes the sorts.
 extension Encoding {
   /// Writes "two logs differ at or before an index" with a named relation, which an axiom defines.
   ///

@@ -30,7 +30,8 @@ extension Encoding {
 
   /// A quantifier whose triggers are the smallest groups of reads that bind all its variables.
   ///
-  /// Z3's own choice is often a term that only an instance would create, such as "this set is large".
+  /// Left to itself, Z3 often chooses a trigger that only an instance of the quantifier would create, such as "this set
+  /// is large".
   private func directed(_ variables: [Term], _ body: Term) -> String {
     let reads = reads(of: variables, in: body).prefix(12)
     var groups: [[Int]] = [[]]
@@ -125,7 +126,8 @@ extension Term {
 
   fileprivate func mark(as sort: Sort) -> Term { .make(.mark(sort), [self], .boolean) }
 
-  /// The marks for the given free variables, and for the keys containing them at which the formula reads the state.
+  /// The `mark` terms that offer the given free variables to the solver for instantiating quantifiers. If the formula
+  /// reads the state at a key that contains one of these variables, that key is marked too.
   private func marks(of variables: Set<Term>) -> Term {
     var marks: [Term] = []
     _ = first { term in

@@ -119,7 +119,7 @@ final class Encoding {
 
   /// Changes the sorts of the whole query at once, so that its unsat core has the same sorts.
   private func introduceOrders() {
-    // A malformed script stays as it is, and is not sent to the solver because it has no orders.
+    // A script that cannot be parsed is left unchanged. Its `orders` stay empty, so it is never sent to the solver.
     let original = (lines + named.map(\.formula)).joined(separator: "\n")
     guard let abstraction = try? OrderAbstraction(SExpression.all(in: original)), !abstraction.orders.isEmpty else {
       return
@@ -240,8 +240,8 @@ final class Encoding {
     return result
   }
 
-  /// Each query numbers its own variables. Z3's search depends on names, and a fresh variable's own name depends on
-  /// everything that the process has done before.
+  /// Returns a new variable name from this query's own counter. Z3's search is sensitive to names, and the name that a
+  /// fresh variable is created with depends on everything that the process has done before.
   private func nextVariableName() -> String {
     variableCount += 1
     return "x\(variableCount)"

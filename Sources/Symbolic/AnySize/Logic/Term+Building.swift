@@ -19,8 +19,8 @@ extension Term {
     if self == .no { return other }
     if one == .yes || one == .no { return one == .yes ? self | other : !self & other }
     if other == .yes || other == .no { return other == .yes ? !self | one : self & one }
-    // Simplify `(a && b) ? x : (a && c)`, which early returns produce, to `a && (b ? x : c)`. Inside the test, the
-    // solver would have to consider `a` in both polarities.
+    // Simplify `(a && b) ? x : (a && c)`, which early returns produce, to `a && (b ? x : c)`. If `a` stayed inside the
+    // condition, the solver would have to consider it both positively and negatively.
     if operation == .and, other.operation == .and, parts[0] == other.parts[0] {
       return parts[0] & parts[1].choose(one, else: other.parts[1])
     }

@@ -77,7 +77,7 @@ final class Term: Hashable, Sendable {
     var parts: [Term]
     var sort: Sort
 
-    /// Leaves out the sort, which is slow to hash and nearly always follows from the rest.
+    /// Hashes everything except the sort, which is slow to hash and is nearly always determined by the other fields.
     func hash(into hasher: inout Hasher) {
       hasher.combine(operation)
       hasher.combine(parts)

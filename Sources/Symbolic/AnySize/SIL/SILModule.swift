@@ -31,7 +31,8 @@ final class SILModule {
         conformances[
           type.pieces(".").map { $0.before("<").unquoted }.joined(separator: ".") + " " + name, default: []] += block
       case "//":
-        // A local type is not among the declarations. Only the comments above its members reveal a clash of names.
+        // Types declared inside functions are missing from the declarations. If such a type has a clashing name, only
+        // the SIL comments above its members reveal that.
         let words = line.before(", loc ").split(separator: " ")
         for (name, number) in zip(words, words.dropFirst())
         where number.hasPrefix("#")

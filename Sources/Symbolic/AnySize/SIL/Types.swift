@@ -114,7 +114,8 @@ final class Types {
     return declaration.members.map { ($0, $1.isEmpty ? nil : self.type($1, environment(of: type))) }
   }
 
-  /// The enum case in text such as `#Optional.some!enumelt`. The cases of other library enums have no tag.
+  /// The name and tag of the enum case in text such as `#Optional.some!enumelt`. The tag is nil for library enums other
+  /// than `Optional`.
   func enumCase(_ text: Substring) -> (name: String, tag: Term?) {
     let path = text.after("#").before("!").pieces(".").map(\.unquoted)
     let owner = path.dropLast().joined(separator: ".")

@@ -148,7 +148,7 @@ package final class GenericSystem {
 
   package private(set) lazy var ladder: [Sizes] = ladder(where: premise)
 
-  /// The first three sizes at which all types have values. The axioms hold at these sizes, whatever the specification
+  /// The first three sizes at which no type is empty. The axioms hold at these sizes, whatever the specification
   /// assumes.
   var smallSizes: [Sizes] {
     let ladder = ladder(where: demandsOfTypes & .all(obligations.sorted { $0.key < $1.key }.map(\.value.condition)))

@@ -1,8 +1,8 @@
 /// The `@Ghost` fields of a state, and the rules that keep them from restricting a run.
 ///
-/// A search erases a ghost that no property reads, and then takes steps in which that ghost would overflow or trap. So
-/// the formulas must take those steps too, and must leave the ghost with a value of its type: the induction assumes
-/// that every field is within its range.
+/// A search erases a ghost that no property reads, so it takes even those steps in which the ghost would overflow or
+/// trap. So the formulas must take those steps too, and must leave the ghost with a value of its type: the induction
+/// assumes that every field is within its range.
 final class GhostFields {
   /// The locations of the ghosts within a value.
   private indirect enum Places {

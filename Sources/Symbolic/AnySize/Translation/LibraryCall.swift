@@ -91,8 +91,8 @@ struct LibraryCall {
 
   // MARK: Numbers
 
-  /// Converts a number to the `Bounded` or `ID` type that the function belongs to, with a range check. Identities are
-  /// numbers only if their count is a literal.
+  /// Converts a number to the `Bounded` or `ID` type that the function belongs to, with a range check. An `ID` type is
+  /// represented by numbers only if its size is a literal.
   func checked(_ number: Term) throws -> Symbolic {
     if number.literal == 0, case .identity = try ownSort { return .scalar(try ownSort.first) }
     _ = try bounds

@@ -128,7 +128,8 @@ final class Loop {
   }
 
   private func generalized(_ before: Symbolic, _ after: Symbolic) -> Symbolic {
-    // The placeholder has unknowns, so an iteration that reads the array is refused.
+    // Replace the array with a placeholder that contains unknowns, so that the loop is refused if an iteration reads
+    // it.
     if case .array = before { return .array([Element(.opaque, for: Unknowns(variables: [.variable(.boolean)]))]) }
     return before.zipped(with: after) { old, new, keys in
       if let old, old == new ?? old || isCarried(old) { return old }

@@ -30,7 +30,8 @@ final class Machine {
   var hasRing: Bool = false
   /// The source location at which each transport is first given to a network.
   var placesOfTransports: [Term: Place] = [:]
-  /// Whether the properties are being listed. The name of a property that a proof leaves out often contains an index.
+  /// Whether the machine is evaluating the specification's `properties`. If so, converting an identity to its index
+  /// gives an opaque value, because the name of a property that the proof skips often contains such an index.
   var isListingProperties: Bool = false
   /// The `ModelListing` that is currently running the specification's `models`, if any.
   var modelListing: ModelListing?
@@ -77,8 +78,8 @@ final class Machine {
     merge(one, other) { $0.merged(if: condition, else: $1) }
   }
 
-  /// Combines the cells that differ, in the order of their addresses. The order of a dictionary would give the new terms
-  /// other numbers and names in every run.
+  /// Combines the cells that differ, in the order of their addresses. Iterating in dictionary order would give the new
+  /// terms different numbers and names in every run.
   static func merge(_ one: [Int: Cell], _ other: [Int: Cell], with combine: (Symbolic, Symbolic) throws -> Symbolic)
     rethrows -> [Int: Cell]
   {

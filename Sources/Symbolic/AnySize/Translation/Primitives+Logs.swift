@@ -65,8 +65,8 @@ extension Primitives {
 struct SymbolicRange {
   private let first: Term
   private let last: Term
-  /// An upper bound on `last`, for which tighter bounds may be known. For the indices of a log, this is the log's
-  /// capacity.
+  /// An upper bound on `last`, whose own range may be known more precisely than that of `last`. For the indices of a
+  /// log, this is the log's capacity.
   private let limit: Term
 
   init(_ value: Symbolic, _ type: String) throws {

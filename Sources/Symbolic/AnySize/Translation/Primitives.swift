@@ -65,7 +65,8 @@ struct Primitives {
     add("Swift._OptionalNilComparisonType.init(nilLiteral:)") { _ in .optional(.undefined, if: .no) }
     for (sign, result) in [("==", Term.yes), ("!=", .no)] {
       term("Swift.Equatable.\(sign)") { try $0.machine.types.equatable($0.types[0]).equal($0[0], $0[1]).equals(result) }
-      // The free operators compare enums with raw values, and tuples, whose parts are separate arguments.
+      // The global `==` and `!=` functions compare either enums that have raw values, or tuples. Each element of a
+      // tuple is passed as a separate argument.
       term("Swift.\(sign)") { call in
         let count = call.types.count
         guard count > 0, call.arguments.count == 2 * count,
@@ -127,8 +128,8 @@ struct Primitives {
           _ = try machine.call(call[0], [address])
           return try machine.load(address)
         }
-        // A trap in the closure is only possible, and not certain: a search that erases the ghost field takes the step
-        // without running it.
+        // Record a trap in the closure as possible rather than certain, because a search that erases the ghost field
+        // takes the step without running the closure.
         machine.fail(if: .no, possibly: failure.possible)
         return result
       }

@@ -1,6 +1,7 @@
 /// A log, represented as a length and a function from indices to entries. Entries beyond the length are meaningless.
 ///
-/// Quantified indices are only compared, because a solver would instantiate a formula about `index - 1` forever.
+/// The formulas compare quantified indices, but do no arithmetic on them, because a solver would instantiate a formula
+/// about `index - 1` forever.
 struct SymbolicLog {
   var count: Term
   var entries: Table

@@ -48,8 +48,8 @@ package final class QueryValidation {
   private var parsedLines: [String: [SExpression]] = [:]
   private var seed: Int = 0
 
-  /// The work limit for one check. After `enoughWork`, a query is not tried in any further structure. Both count values
-  /// of bound variables.
+  /// The work limit for one check. Once a query has used `enoughWork`, it is not tested in any more structures. Both
+  /// limits count the values that are tried for bound variables.
   private static let fuel: Int = 50_000
   private static let enoughWork: Int = 2000
   private static let maxStructures: Int = 6

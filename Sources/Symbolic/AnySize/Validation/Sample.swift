@@ -115,8 +115,8 @@ package final class Validation {
     }
   }
 
-  /// Checks that the formulas allow each real step. If `areAll` is true, they may allow other steps only where a trap
-  /// can occur.
+  /// Checks that the formulas allow each step that the compiled code took. If `areAll` is true, `steps` is complete,
+  /// and the formulas may allow other steps only where a trap can occur.
   private func compare(_ name: String?, from state: JSON?, to steps: [JSON], areAll: Bool) throws {
     var real: [[Int]: JSON] = [:]
     for step in steps {

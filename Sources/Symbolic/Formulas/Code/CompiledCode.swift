@@ -132,7 +132,7 @@ package final class CompiledCode {
     positions(of: location).last { $0.isSpecification }?.position
   }
 
-  /// The source positions of an instruction and of the calls that it was inlined for, the innermost first.
+  /// The source positions of an instruction and of the inlined calls that contain it, innermost first.
   private func positions(of location: Int) -> [(position: SourcePosition, isSpecification: Bool)] {
     var number: Int? = location
     var positions: [(SourcePosition, Bool)] = []

@@ -94,7 +94,7 @@ extension Executor {
   func bound(of amount: Term) throws(Untranslatable) -> Int {
     let facts = condition.facts(of: amount, terms)
     if facts.isConstant, facts.low < 1 << 20 { return Int(facts.low) }
-    // Intervals alone would double the bound with each `append`, so the solver is asked for a smaller one.
+    // Interval analysis alone would double the bound with each `append`, so ask the solver for a tighter bound.
     var limit: UInt64 = 64
     while limit < facts.high, limit <= Self.maxBytes {
       if isExcluded(terms.less(terms.constant(limit, terms.width(amount)), amount)) { return Int(limit) }

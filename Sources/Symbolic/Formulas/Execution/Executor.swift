@@ -148,7 +148,7 @@ package final class Executor {
     return paths.finish()
   }
 
-  /// Whether no run can reach the recursion depth of this path.
+  /// Whether the recursion depth of this path is known to be unreachable.
   ///
   /// The tests that end a recursion are usually inside the recursive function. Leaving out earlier tests keeps the
   /// query small.
@@ -161,7 +161,7 @@ package final class Executor {
     return outer.count > 8 && isUnsatisfiable(condition.term(terms), milliseconds: 10_000)
   }
 
-  /// Whether no run can reach the loop iteration that this path is in.
+  /// Whether the loop iteration that this path is in is known to be unreachable.
   ///
   /// Interval analysis finds the end of most loops. SMT queries are slow, so the solver is asked only in iterations 16,
   /// 32 and so on, and not about iterations that the loop is known to reach on other paths.
