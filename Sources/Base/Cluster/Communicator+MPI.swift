@@ -1,8 +1,10 @@
 import DistCheckSystem
 
 extension Communicator {
-  /// How long a rank may be silent, from `DISTCHECK_MPI_PATIENCE` in seconds. Nil unless that is a number from 1 to
-  /// 86,400.
+  /// How long a rank may be silent before it counts as dead.
+  ///
+  /// `DISTCHECK_MPI_PATIENCE` gives the time in seconds, and the default is 60. The result is nil if the variable holds
+  /// anything other than a number from 1 to 86,400.
   private static var patience: Duration? {
     guard let text = getenv("DISTCHECK_MPI_PATIENCE").map({ String(cString: $0) }), !text.isEmpty else {
       return .seconds(60)

@@ -132,7 +132,7 @@ package final class Communicator {
 
   package func sum(_ number: Int) -> Int { allGather([UInt64(number)]).reduce(0) { $0 + Int($1[0]) } }
 
-  /// All ranks but this one, beginning with the next, so that they do not all send to the same rank first.
+  /// All other ranks, starting with the next one, so that the ranks do not all send to the same destination first.
   package var others: [Int] { (1..<size).map { (rank + $0) % size } }
 
   private func contribution(of source: Int) -> [UInt64] {
@@ -166,7 +166,8 @@ package final class Communicator {
   /// Closes the communicator, which must be the last collective operation.
   package func close() {
     allGather([])
-    // MPI complains about unreceived messages. After the next collective, no heartbeat is in flight.
+    // MPI complains about messages that are never received, so stop the heartbeats. Once the next collective has
+    // finished, none is still in flight.
     lock.withLock { sendsHeartbeats = false }
     allGather([])
 

@@ -2,8 +2,8 @@ import DistCheckSystem
 
 /// A transport that sends messages over MPI.
 ///
-/// Only starting and closing block. A rank that waited inside MPI could not be interrupted, and would not notice that
-/// another rank has died.
+/// Only initialisation and `close` are blocking calls. A rank that waited inside MPI could not be interrupted, and
+/// would not notice that another rank has died.
 final class MPITransport: RankTransport {
   /// A message in flight, with the memory that MPI reads or writes.
   private struct Transfer {
@@ -45,7 +45,8 @@ final class MPITransport: RankTransport {
   func receive() throws(ClusterError) -> RankMessage? {
     try completeSends()
     try beginReceives()
-    // A short message can be complete before a long one that was sent earlier.
+    // A short message can finish arriving before a long one that was sent earlier. To keep them in order, skip the
+    // later messages from a rank once one of its messages is found to be incomplete.
     var delayed: [Int] = []
     for index in incoming.indices where !delayed.contains(incoming[index].peer) {
       guard try isComplete(&incoming[index]) else {
@@ -64,8 +65,8 @@ final class MPITransport: RankTransport {
       try completeSends()
       sched_yield()
     }
-    // Over TCP, MPICH 4.0 hangs if one rank has closed its connections before another starts closing. A rank needs the
-    // help of the others to close them, so none may still be in an earlier call.
+    // Over TCP, MPICH 4.0 hangs if one rank has closed its connections before another starts closing. A rank can close
+    // its connections only with the other ranks' cooperation, so pause to let every rank leave its earlier MPI calls.
     if size > 1 { usleep(100_000) }
     _ = library.finalize()
   }

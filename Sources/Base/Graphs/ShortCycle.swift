@@ -1,9 +1,9 @@
 extension DirectedGraph {
   /// The indices of the edges of a short cycle; nil if the graph is acyclic.
   ///
-  /// One breadth-first search runs from each node that may be on a cycle, in ascending order, and the first of the
-  /// shortest cycles wins. That takes quadratic time, so the searches end at a cycle of one or two edges, or when
-  /// `isEnough` returns true.
+  /// This runs a breadth-first search from each node that may be on a cycle, in ascending order, and returns the first
+  /// of the shortest cycles found. Running all the searches takes quadratic time, so it stops early when it finds a
+  /// cycle of one or two edges, or when `isEnough` returns true.
   ///
   /// - Parameters:
   ///   - prunes: Whether a search ends at the length of the best cycle so far. This changes the result only through the

@@ -1,5 +1,7 @@
 extension JSON {
-  /// Returns an equal value that shares memory with `earlier` wherever they agree. A trace's steps are mostly alike.
+  /// Returns an equal value that shares memory with `earlier` wherever the two agree.
+  ///
+  /// This saves memory in a trace, whose steps are mostly alike.
   package func sharing(with earlier: JSON) -> JSON {
     if self == earlier { return earlier }
     switch (self, earlier) {

@@ -5,7 +5,7 @@ package protocol JSONRepresentable {
   init?(json: JSON)
 }
 
-/// A value that is a JSON object. One table of keys serves both writing and reading.
+/// A value that is represented as a JSON object. The same table of keys is used for both encoding and decoding.
 package protocol JSONRecord: JSONRepresentable {
   /// An empty value, whose properties are filled in during decoding.
   static var blank: Self { get }
@@ -153,7 +153,8 @@ extension Optional: JSONRepresentable, JSONScalar where Wrapped: JSONRepresentab
 }
 
 extension Array: JSONRepresentable where Element: JSONRepresentable {
-  // This avoids `map(\.json)`, because a generic key path is rebuilt on each call. Most arrays of a step are empty.
+  // This avoids `map(\.json)`, because a generic key path is rebuilt on each call. The empty case comes first, because
+  // most arrays in a trace step are empty.
   package var json: JSON { isEmpty ? .array([]) : .array(map { $0.json }) }
 
   package init?(json: JSON) {

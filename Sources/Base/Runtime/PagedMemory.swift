@@ -14,8 +14,8 @@ package struct PagedMemory {
   ///     from one end.
   package init?(byteCount: Int, sparse: Bool = false, largePages: Bool = true) {
     guard let memory = Pages.map(byteCount: byteCount, isSparse: sparse) else { return nil }
-    // Random probes into many megabytes nearly always miss the TLB, which large pages fix. The start of a sparse
-    // reservation keeps small pages, because it may be the only part that is used.
+    // Random accesses across many megabytes nearly always miss the TLB, and large pages prevent that. The start of a
+    // sparse reservation keeps small pages, because it may be the only part that is used.
     let first = sparse ? 1 << 20 : 0
     if largePages { Pages.preferLarge(memory + first, byteCount: byteCount - first) }
     base = memory

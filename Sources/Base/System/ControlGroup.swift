@@ -18,7 +18,8 @@ package struct ControlGroup: Sendable {
     func folders(of controller: Substring) -> [String] {
       let group = groups.first { $0[1].split(separator: ",", omittingEmptySubsequences: false).contains(controller) }
       let names = group?[2].split(separator: "/") ?? []
-      // A container can see its own group as the root, and then the folders of the longer paths do not exist.
+      // List the folder of every enclosing group, starting at the root. In a container, the process's own group may be
+      // mounted as the root, in which case the deeper folders do not exist.
       return (0...names.count).map {
         "\(root)/sys/fs/cgroup/\(group?[1] ?? controller)/\(names.prefix($0).joined(separator: "/"))"
       }

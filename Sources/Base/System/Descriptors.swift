@@ -22,8 +22,9 @@ package func waitForInput(_ descriptor: Int32, milliseconds: Int32) -> Int32 {
   ce_wait_for_input(descriptor, milliseconds)
 }
 
-/// Loads a shared library that has its own copies of classes in this process. It silences the warning that the
-/// Objective-C runtime would print to standard error for each.
+/// Loads a shared library that contains duplicates of classes that this process has already loaded.
+///
+/// It silences the warning that the Objective-C runtime would print to standard error for each duplicate.
 package func openLibraryWithCopies(_ path: String) -> UnsafeMutableRawPointer? {
   #if canImport(Darwin)
     let errors = dup(2)

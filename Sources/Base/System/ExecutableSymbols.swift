@@ -25,7 +25,7 @@ package struct ExecutableSymbols {
     let sections = number(0x28, 8)
     let size = number(0x3A, 2)
     let count = number(0x3C, 2)
-    // In an executable that is not position-independent, addresses are final.
+    // If the executable is not position-independent, its symbol addresses need no adjustment.
     let distance = number(0x10, 2) == 2 ? 0 : headers &- UInt64(number(0x20, 8))
     for index in 0..<count {
       let section = sections + index * size

@@ -7,7 +7,8 @@ package enum Machine {
     min(Int(sysconf(Int32(_SC_PHYS_PAGES))) * Pages.size, ControlGroup.own.memory ?? .max)
   }
 
-  /// The number of threads that can run at once, given the process's affinity, its quota and its job.
+  /// The number of threads that can run in parallel, given the process's CPU affinity, its cgroup quota, and the CPUs
+  /// of its Slurm job.
   package static var processors: Int { allocation.threads(among: 1, withAffinity: 1) }
 
   package static var allocation: ProcessorAllocation {
@@ -16,7 +17,8 @@ package enum Machine {
     }
   }
 
-  /// A string that is equal for processes that may run on the same processors.
+  /// The process's CPU affinity as a string, which is the same for processes that are allowed to use the same
+  /// processors.
   package static var affinity: String {
     lines(ofFile: "/proc/self/status").filter { $0.hasPrefix("Cpus_allowed:") }.joined()
   }
@@ -43,7 +45,8 @@ package enum Machine {
 
   /// The peak memory use of this process, in bytes.
   package static var peakMemory: Int {
-    // On Linux, the result of getrusage includes the process that this one was forked from.
+    // Prefer VmHWM, because on Linux the peak from getrusage includes that of the process that this one was forked
+    // from.
     if let peak = status("VmHWM:") { return peak }
     var usage = rusage()
     getrusage(0, &usage)  // RUSAGE_SELF, whose type differs between C libraries

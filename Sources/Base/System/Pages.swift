@@ -24,8 +24,11 @@ package enum Pages {
     if map(at: start, byteCount, MAP_FIXED | MAP_NORESERVE) == nil { memset(start, 0, byteCount) }
   }
 
-  /// Whether `MADV_DONTNEED` zeroes pages. Linux guarantees that, and also keeps the request for large pages. Elsewhere
-  /// it is only a hint, and a Linux emulator may treat it as one too. A table that kept old entries would hide states.
+  /// Whether `MADV_DONTNEED` zeroes pages.
+  ///
+  /// Linux guarantees that it does, and also preserves any request for large pages. On other systems it is only a hint,
+  /// and a Linux emulator may treat it as a hint too. If a hash table kept its old entries, the search would miss
+  /// states.
   private static let adviceZeroes: Bool = {
     #if os(Linux)
       guard let page = map(byteCount: size) else { return false }

@@ -10,7 +10,8 @@ package struct SystemProcess: Sendable {
   /// How far a new process is isolated from this one. Each level includes the previous ones.
   package enum Isolation: Comparable {
     case inheritsAll
-    /// The process starts with no signals blocked. The threads that run tasks block most signals.
+    /// The process starts with no signals blocked. It would otherwise inherit the signal mask of a Swift concurrency
+    /// thread, which blocks most signals.
     case unblocksSignals
     /// The process ignores no signals, and has no descriptors except its three streams.
     case clean

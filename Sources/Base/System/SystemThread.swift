@@ -2,8 +2,8 @@
 package struct SystemThread {
   private let thread: pthread_t
 
-  /// The minimum stack size, which is glibc's default. macOS gives 512 kB and musl 128 kB, too little for a large state
-  /// without optimisation.
+  /// The minimum stack size, which is glibc's default. The defaults of macOS (512 kB) and musl (128 kB) are too small
+  /// for unoptimised code that handles a large state.
   private static let leastStack = 8 << 20
 
   private final class Body {

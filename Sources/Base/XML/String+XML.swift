@@ -1,7 +1,7 @@
 extension String {
   /// Escapes the string for use as text or as a quoted attribute in XML, SVG or HTML.
   ///
-  /// U+FFFD replaces the characters that XML forbids, line breaks, tabs, and the controls of the writing direction.
+  /// Line breaks, tabs, bidirectional control characters and the characters that XML forbids are replaced with U+FFFD.
   ///
   /// - Parameter apostrophes: Whether `'` is escaped too.
   package func escapedForXML(apostrophes: Bool = false) -> String {

@@ -52,8 +52,10 @@ struct Command: AsyncParsableCommand {
     throw CommandError(.usage, "\(word): no such command, file or folder; did you mean distcheck \(meant)?")
   }
 
-  /// Parses an ordinary command line without going through the root command, which would collect all options of `check`
-  /// twice more. In a debug build, that takes a third of a short run.
+  /// Parses an ordinary command line without going through the root command.
+  ///
+  /// The root command would collect all the options of `check` two more times, which in a debug build accounts for a
+  /// third of a short run.
   ///
   /// - Returns: Nil for invalid command lines and requests for help, whose messages need the root command.
   private static func subcommand(for arguments: [String]) -> (any ParsableCommand)? {
@@ -78,7 +80,8 @@ package enum Main {
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())
       if arguments.isEmpty {
-        // A script whose list of files is empty has checked nothing, and must not pass.
+        // Exit with an error, so that a script that passes an empty list of files does not succeed without checking
+        // anything.
         Terminal.put(text: Command.helpMessage() + "\n")
         return ExitCode(Status.usage)
       }

@@ -76,7 +76,8 @@ enum Manual {
 
   /// Returns the documentation of a type, a function or a member of the library.
   private static func declaration(_ name: String) async throws(CommandError) -> String {
-    // A mistyped command or page gets its suggestion even without a working toolchain.
+    // Fall back on an empty index, so that a mistyped command or page name still gets a spelling suggestion when the
+    // toolchain does not work.
     var reference = ReferenceIndex([])
     var problem = "there is no such command, page or declaration"
     do {

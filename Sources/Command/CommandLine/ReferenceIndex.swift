@@ -49,7 +49,8 @@ extension LibraryDeclaration {
   /// The first paragraph of the comment.
   fileprivate var summary: [String] { Array(comment.prefix { !$0.isEmpty && !$0.hasPrefix("```") }) }
 
-  /// The signature above an indented comment. It begins with the enclosing types, except for those in `scope`.
+  /// Formats the declaration as its signature, followed by the indented comment. The signature is prefixed with the
+  /// enclosing types, except for those in `scope`.
   fileprivate func entry(inside scope: [String], comment: [String]) -> String {
     let owner = path.dropFirst(scope.count).dropLast().joined(separator: ".")
     let heading = owner.isEmpty ? signature : "\(owner): \(signature)"

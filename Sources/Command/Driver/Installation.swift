@@ -57,7 +57,8 @@ package enum Product {
   /// The version in the newest section of the changelog.
   package static let version = "0.4.2"
 
-  /// The version with the commit that `./install` built, since any commit can be released.
+  /// The version, followed by the commit that `./install` built. The commit is included because any commit can be
+  /// released.
   package static var description: String {
     installed("commit").map { "\(version) (\($0))" } ?? version
   }
@@ -69,8 +70,8 @@ package enum Product {
     }
   }
 
-  /// Identifies the build. It is the same for all copies installed from the same sources, since each job of a CI matrix
-  /// may build its own.
+  /// Identifies this build of distcheck. The value is the same for all copies installed from the same sources, because
+  /// each job of a CI matrix may build its own copy.
   package static var build: String? { installed("sources") ?? (try? digest) }
 
   /// The first line of a file that `./install` has put next to the command.

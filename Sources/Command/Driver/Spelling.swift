@@ -2,7 +2,7 @@ import Foundation
 
 /// Finds the name that a user probably meant to type.
 package enum Spelling {
-  /// The only candidate that is closest to a word, or nil if none is close or several are equally close.
+  /// The candidate that is closest to a word, or nil if none is close or several are equally close.
   ///
   /// Case is ignored. A word of three to six letters may have one typo, and a longer word may have two.
   package static func closest(to word: String, among candidates: some Sequence<String>) -> String? {

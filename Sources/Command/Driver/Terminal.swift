@@ -1,7 +1,7 @@
 import DistCheckReporting
 import Foundation
 
-/// Standard output and standard error, and what they can show.
+/// Writes to standard output and standard error, and detects their capabilities, such as colour and width.
 package enum Terminal {
   package static let outputStyle = Style(isColored: isatty(1) == 1 && allowsColor)
   package static let showsProgress = isatty(2) == 1

@@ -72,7 +72,7 @@ package final class WordFile {
     unlink(path)
   }
 
-  /// Opens an existing file, of which the first `count` words are wanted. `cut` removes any further words.
+  /// Opens an existing file to use its first `count` words. Call `cut` to remove any words after those.
   ///
   /// The checksums are unknown until `learn` has read the file.
   package init(opening path: String, header: Header? = nil, count: Int) throws(FileError) {

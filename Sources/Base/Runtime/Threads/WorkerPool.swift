@@ -8,7 +8,7 @@ import DistCheckSystem
 /// pay for them, and they sleep between tasks.
 package final class WorkerPool {
   package let count: Int
-  /// Identifies the search that the workers serve, see `ce_work_for`.
+  /// The ID of the search that the worker threads are assigned to; see `ce_work_for`.
   package var identity: UInt64 = 0
   private let shared: UnsafeMutablePointer<Shared> = .filled(with: Shared())
   private var threads: [SystemThread] = []

@@ -87,7 +87,9 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     try ledger.status.exitUnlessSuccess()
   }
 
-  /// The command line with the options that accept all gaps, or nil if no option accepts any of them.
+  /// The command line, extended with the options that accept the gaps (the parts of a history that no check covers).
+  ///
+  /// Returns nil if none of the gaps has such an option.
   static func command(accepting gaps: [HistoryGap], _ arguments: [String]) -> String? {
     let added = gaps.flatMap(\.options).withoutRepetitions.flatMap { option in
       option.value.hasPrefix("-") ? ["\(option.name)=\(option.value)"] : [option.name, option.value]

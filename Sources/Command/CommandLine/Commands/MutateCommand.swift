@@ -91,8 +91,8 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     return Set(found.indices.filter { lines.isEmpty || lines.contains(found[$0]) }.map { $0 + 1 })
   }
 
-  /// Chooses among the models that are expected to hold. In a model that is expected to fail, a mutant could only show
-  /// up as a missing failure.
+  /// Chooses among the models whose properties are expected to hold. In a model that is expected to fail, a mutant
+  /// could be detected only if it made the failure disappear.
   private func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
     let named = try runner.choose(from: all, named: models.names, setsConstants: false)
     if !models.names.isEmpty, let other = named.first(where: { $0.expectation != "holds" }) {

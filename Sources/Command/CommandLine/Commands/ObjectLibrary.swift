@@ -96,8 +96,8 @@ final class ObjectLibrary: ExternalObject {
     _exit(Int32(status.rawValue))
   }
 
-  /// Watches for endless loops. A call counts as endless if it has run for a second once the time is up or a signal has
-  /// arrived.
+  /// Watches for infinite loops in the user's code. Once the time limit has passed or a signal has arrived, a call that
+  /// has been running for a second is assumed never to return.
   private func watch() {
     var last = -1
     while true {

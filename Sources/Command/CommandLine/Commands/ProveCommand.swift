@@ -116,7 +116,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
       do {
         entry.close(as: Ledger.Outcome(try await prove(choice, &sweep, recorder)))
       } catch let error as CommandError {
-        // An error with the first values is most likely a mistake in the file or on the command line.
+        // An error with the first combination of constants is most likely a mistake in the file or on the command line.
         let isGeneral = entries.count == 1 || [.usage, .notASpecification].contains(error.status)
         if index == 0 && isGeneral { throw error }
 

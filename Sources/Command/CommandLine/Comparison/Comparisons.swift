@@ -54,8 +54,8 @@ final class Comparisons: @unchecked Sendable {
   private var failures: [String: CommandError] = [:]
   private(set) var entries: [Entry] = []
 
-  /// Starts a comparison. Returns nil if it was done in an earlier run, or has been started for the same program and
-  /// model with any constants.
+  /// Starts a comparison. Returns nil if an earlier run has already done it, or if one has been started for the same
+  /// program and model, even with different constants.
   func begin(_ compiled: CompiledModel) -> Entry? {
     let comparison = OptimizerCheck(compiled: compiled)
     guard !comparison.wasDone, subjects.insert(comparison.identity).inserted else { return nil }

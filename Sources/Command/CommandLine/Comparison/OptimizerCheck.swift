@@ -11,8 +11,8 @@ struct OptimizerCheck: Sendable {
   let compiled: CompiledModel
   private var program: URL { compiled.program }
 
-  /// Runs the unoptimised build's half of the comparison in advance, for a model with its own constants. This needs no
-  /// optimised build.
+  /// Runs the unoptimised build's half of the comparison in advance, using the constants that the model declares. This
+  /// does not need the optimised build.
   static func prepare(_ model: ModelRunner.Model, _ runner: ModelRunner) async throws {
     let early = Self(compiled: try await runner.configure(model, [], .unoptimized))
     runner.builds[earlyBlocksOf: model.index] = try await early.blocks(
@@ -21,8 +21,9 @@ struct OptimizerCheck: Sendable {
 
   /// How long the unoptimised build explores.
   private static let milliseconds = 200
-  /// A time in seconds. If the optimised code takes longer than this, a timeout of the unoptimised build does not prove
-  /// a difference.
+  /// The time, in seconds, below which an evaluation in the optimised build counts as instant.
+  ///
+  /// A timeout in the unoptimised build proves a difference only if the optimised build was faster than this.
   private static let negligibleSeconds = 0.02
 
   // MARK: What was compared before

@@ -2,8 +2,8 @@ import DistCheckReporting
 
 /// Finds possible mutants in actions, and in the specification's functions that actions call.
 ///
-/// Functions that the properties or the state constraint call are not mutated, because a property that changed along
-/// with the action would notice nothing.
+/// Functions that are called by a property or by the state constraint are not mutated. Otherwise the property would
+/// change along with the action, and could not detect the mutant.
 struct MutantFinder {
   private let tree: SyntaxTree
   private let named: NamedParameters
@@ -189,7 +189,7 @@ struct MutantFinder {
     add(node, literal("\(value + step < 0 ? value + 1 : value + step)"), scope, .value)
   }
 
-  /// Adds a mutant in which a majority needs one element fewer.
+  /// Adds a mutant of `isMajority` that also accepts a set that is one element short of a majority.
   private mutating func addMajority(_ node: JSON, _ scope: String) {
     guard let set = text(node["base"].written) else { return }
     add(node, set.map { "\($0).\(MutatedSource.nearMajority)" }, scope)
@@ -205,8 +205,8 @@ struct MutantFinder {
     if isResult && expression["type"].string != "$sytD" { return }
     let changes = expression["args"]["args"].array + expression["fn"]["args"]["args"].array
     guard expression.kind == "assign_expr" || changes.contains(where: { $0["inout"].boolean == true }) else { return }
-    // Keep initialisations. The compiler would report the error where the variable is read, which does not identify the
-    // mutant.
+    // Never omit a variable's initialisation. The compiler would report the error where the variable is read, so the
+    // error could not be traced to this mutant.
     let targets = expression["dest"].kind == "tuple_expr" ? expression["dest"]["elements"].array : [expression["dest"]]
     if targets.contains(where: { $0.kind == "declref_expr" && uninitialized.contains($0.declarationName ?? "") }) {
       return

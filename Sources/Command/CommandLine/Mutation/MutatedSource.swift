@@ -37,7 +37,7 @@ struct MutatedSource {
       """.utf8
   }
 
-  /// The property that replaces `isMajority` in a mutant that needs one element fewer.
+  /// The name of the property that replaces `isMajority` in a mutant that accepts one element fewer than a majority.
   static let nearMajority = "isMajorityWithOneMore"
 
   private mutating func write(_ range: Range<Int>, _ sites: ArraySlice<Site>) {

@@ -51,8 +51,8 @@ struct StartOption: ParsableArguments {
       valueName: "scenario or token"))
   var name: String?
 
-  /// The models to run. These are the named models if there are any, and otherwise the scenario itself or the model
-  /// that the token belongs to.
+  /// The names of the models to run. If the user has named none, this is the scenario that `--from` names, or the model
+  /// that its replay token belongs to.
   func models(
     _ named: [String], of path: String, _ constants: ConstantsOption, _ compilation: CompilationOptions
   ) async throws -> [String] {

@@ -15,7 +15,8 @@ enum Repetitions {
 
     let named = Command.configuration.subcommands.first { $0.configuration.commandName == arguments.first }
     let own = declarations(of: named ?? CheckCommand.self)
-    // A command may pass its other options on to `check`. The parser reports an option that neither declares.
+    // A command may forward the options that it does not declare to `check`, so look there too. If neither command
+    // declares an option, the argument parser reports it.
     for name in repeated where (own[name] ?? declarations(of: CheckCommand.self)[name]) == false {
       throw CommandError(.usage, "\(name): can be given only once (see distcheck --help)")
     }

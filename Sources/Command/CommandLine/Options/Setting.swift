@@ -12,7 +12,8 @@ struct Setting {
     /// The option changes neither which states a search finds nor their order, so `--continue` accepts a different
     /// value.
     case free
-    /// The option's effect appears only in the reports on individual models, which then replace the summary.
+    /// The option affects only the reports on individual models, so giving it prints those reports instead of the
+    /// summary.
     case detailed
   }
 

@@ -77,7 +77,7 @@ extension AnySizeProof {
 
     var result = first
     var (idle, failing) = try induction.examineActions(given: first.proved, validations)
-    // A lemma that no property needs may still show that an action has no evaluation error.
+    // Even a lemma that no property depends on may help to prove that an action cannot cause an evaluation error.
     if !failing.isEmpty, result.proved.count(where: { $0.kind != .inferred }) < system.claims.count,
       case let wider = try prove(induction, until: deadline, allWritten: true),
       !wider.gaps.contains(where: { $0.claim.kind == .property })

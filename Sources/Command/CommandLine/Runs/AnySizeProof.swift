@@ -116,8 +116,8 @@ final class AnySizeProof {
     return try GenericSystem(input!, isStopped: isStopped)
   }
 
-  /// Pins the constants that equal their defaults by passing them as `-D` does. Otherwise the programs for other sizes
-  /// would use the defaults.
+  /// Pins the constants that the model explicitly sets to their default values, by passing them as if with `-D`.
+  /// Otherwise the programs for other sizes would use their own defaults.
   ///
   /// - Returns: Whether the sample was taken with a different value, because `-D` changed a size.
   private func pinConstants(_ sample: Sample) async throws -> Bool {
@@ -146,7 +146,7 @@ final class AnySizeProof {
     if expectingViolation { try await searchLonger(at: system.start) }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
 
-    // No search checks an `onlyProved` model, so a failing proof may well be due to a real violation.
+    // Ordinary runs never search an `onlyProved` model, so a failing proof may well be due to a real violation.
     induction.requestsSearch = chosen.model.isOnlyProved == true && !expectingViolation
 
     var sizes = system.start
@@ -161,7 +161,7 @@ final class AnySizeProof {
         return try success(result, induction)
       }
 
-      // After the deadline every query is undecided, which says less than the obstacles that are already known.
+      // After the deadline, every SMT query is undecided. Keep the obstacles found earlier, which are more informative.
       if isStopped(), !summary.obstacles.isEmpty, result.gaps[0].sizes == nil { break }
 
       let gaps = result.gaps[...end]
@@ -169,7 +169,8 @@ final class AnySizeProof {
       let failed = (Array(gaps) + result.gaps.filter { $0.sizes != nil || !isStopped() }).map(\.claim.name)
       promising = goals.map(\.name).filter { !failed.contains($0) }
 
-      // Blame the first lemma that has a gap, because later gaps may be caused by losing that lemma.
+      // A gap is a case in which the induction fails for a claim. Blame the first inferred lemma that has one, because
+      // the later gaps may exist only because that lemma could not be assumed.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
         try await searchForViolation(near: failing)
@@ -283,7 +284,7 @@ final class AnySizeProof {
     let larger = failing.merging(system.start, uniquingKeysWith: max)
     if violation == nil { try await sample(at: larger) }
 
-    // Few random walks find two quorums among many nodes, so large sizes need the optimised build.
+    // With many nodes, few random walks form two quorums, so large sizes need a longer search in the optimised build.
     let isLarge = larger.contains { $1 > system.start[$0]! + 1 }
     if isLarge || chosen.model.isOnlyProved == true { try await searchLonger(at: larger) }
   }

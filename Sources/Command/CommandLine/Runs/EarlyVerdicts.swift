@@ -51,8 +51,8 @@ final class EarlyVerdicts: Sendable {
     (findings, sender) = AsyncStream.makeStream()
   }
 
-  /// Fills `findings`, and then compiles the optimised build if any search still needs it. Cancel the task when the
-  /// file is done.
+  /// Fills `findings`, and then compiles the optimised build if any search still needs it. The caller should cancel the
+  /// task once it has finished with the file.
   ///
   /// - Parameter plan: The searches that are wanted, given the models of the file.
   func run(_ plan: ([ModelRunner.Model]) -> [Search]) async {

@@ -87,7 +87,8 @@ final class FileReporter {
     record(notChecked(error, run), of: run)
   }
 
-  /// Ends the file, and names the models whose error was printed only for an earlier model.
+  /// Finishes the file's output, and lists the models whose error was not printed because an earlier model had the same
+  /// error.
   func finish() {
     for case let summary as SummaryRecorder in recorders { summary.endFile() }
     for (_, models) in errors where models.count > 1 {

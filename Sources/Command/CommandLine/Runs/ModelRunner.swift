@@ -207,7 +207,8 @@ struct ModelRunner: Sendable {
 
   /// The command that replays an execution.
   ///
-  /// - Parameter model: The model to name with `--from`, which can take a scenario's steps in any model.
+  /// - Parameter model: The model to pass as `--model` alongside `--from`. It is needed because a scenario's steps can
+  ///   be run in any model.
   func replayCommand(_ constants: [String], _ companions: [String], _ token: String, model: String? = nil)
     -> String
   {

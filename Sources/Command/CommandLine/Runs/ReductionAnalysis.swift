@@ -6,8 +6,8 @@ import Foundation
 
 /// Runs the analysis for a reduced search in a separate process, alongside a plain search, and caches its result.
 ///
-/// The analysis takes seconds, and many models gain nothing from it, so it never delays a search. The reduced search
-/// takes over only if the plain search is still running when the analysis finds something to leave out.
+/// The analysis takes seconds, and many models gain nothing from it, so the search starts without waiting for it. The
+/// reduced search takes over only if the analysis finds a possible reduction while the plain search is still running.
 struct ReductionAnalysis: Sendable {
   /// The model in the optimised build.
   private let compiled: CompiledModel

@@ -43,8 +43,10 @@ final class SpecificationCache: @unchecked Sendable {
 
   var folder: URL { lock.withLock { current } }
 
-  /// The folder for the compiler's module cache, or nil to use the compiler's default. If our own cache is unusable,
-  /// then the default is likely to be unusable for the same reason.
+  /// The folder for the compiler's module cache, or nil to use the compiler's default.
+  ///
+  /// The default is also avoided when distcheck's own cache folder is unusable, because it is then likely to be
+  /// unusable for the same reason.
   var moduleCache: URL? {
     lock.withLock { isPrivate || !ModuleCache.isDefaultUsable ? current.appending(path: ModuleCache.folderName) : nil }
   }

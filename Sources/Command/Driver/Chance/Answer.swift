@@ -90,7 +90,8 @@ struct Answer: Sendable {
         isCut ? Enclosure(lower: 0, upper: 1) : try solver.probability(of: goal, given: labels.condition ?? [], optimum)
       ]
     case .probability, .almostSurely, .distribution:
-      // Compute the upper bound first. Only the last scheduler is kept, and it should be the one for the real goal.
+      // Compute the upper bound first, which treats unexplored states as goal states. Only the scheduler from the last
+      // computation is kept, and it should be the one for the real goal.
       let upper = isCut ? try probabilities(of: goalOrUnknown) : nil
       values = try probabilities(of: goal)
       if let upper { values = zip(values, upper).map { between($0, $1) } }

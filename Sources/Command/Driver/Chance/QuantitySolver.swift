@@ -9,8 +9,8 @@ import Synchronization
 
 /// Asks a compiled specification to check a model, and computes the quantities from the Markov model that it writes.
 package struct QuantitySolver: Sendable {
-  /// The widest acceptable interval, as a fraction of its value. If it is set, exact fractions are only computed where
-  /// a model expects one.
+  /// The greatest acceptable width of a result's interval, relative to the result. If it is set, an exact fraction is
+  /// computed only where a model declares one as the expected value.
   package var precision: Double?
   /// Whether exact fractions are computed however much work that takes.
   package var isExact = false

@@ -58,9 +58,10 @@ package enum Membership {
     return code
   }
 
-  /// After a signal, the MPICH 4.0 launcher reports exit code 0 for a rank unless it collects the code while some
-  /// output is still open. It checks for exit codes whenever an output closes. So this starts a shell that outlives
-  /// this process, and closes the outputs one by one.
+  /// Starts a shell that outlives this process, and closes its output streams one by one.
+  ///
+  /// After a signal, the MPICH 4.0 launcher reports exit code 0 for a rank, unless it collects the real code while one
+  /// of the rank's output streams is still open. The launcher checks for exit codes whenever a stream closes.
   private static func keepOutputOpen() {
     guard let lifeline = try? Descriptor.makePipe() else { return }
     // Leak the write end of the pipe, so that the shell reaches the end of its input only when this process exits.

@@ -2,7 +2,7 @@ import DistCheckReporting
 import DistCheckSystem
 import Foundation
 
-/// When a specification is compiled with optimisation, which takes five to ten times as long.
+/// Controls when a specification is compiled with optimisation, which makes compiling five to ten times slower.
 package enum Optimization: String, CaseIterable, Sendable {
   /// Optimises unless the unoptimised build finishes the models first. Only `distcheck check` and `distcheck verify`
   /// try the unoptimised build.

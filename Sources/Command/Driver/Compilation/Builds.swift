@@ -1,7 +1,7 @@
 import Foundation
 import Synchronization
 
-/// The builds of one specification file. Each is made once, however many tasks ask for it at a time.
+/// The builds of one specification file. Each is compiled only once, even if several tasks request it concurrently.
 package final class Builds: Sendable {
   /// The hashes of the first states of a model, by which two builds are compared.
   package typealias Blocks = (states: Int, hashes: [UInt64], endless: Int?)

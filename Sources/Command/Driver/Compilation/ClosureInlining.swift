@@ -59,7 +59,7 @@ struct ClosureInlining {
     }
   }
 
-  /// The context of a closure that is itself stored in a context, as the guard of `On` is.
+  /// The context of a closure that is stored inside another closure's context, such as the guard of an `On` action.
   ///
   /// - Parameter number: The line that stores the closure's function.
   private static func context(storedAfter number: Int, in lines: [Substring]) -> Substring? {

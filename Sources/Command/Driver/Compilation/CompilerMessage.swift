@@ -47,7 +47,7 @@ struct CompilerMessage {
     return nil
   }
 
-  /// Whether a closure is a guard, a condition or a property, which gets the state only to read it.
+  /// Whether a closure is a guard, a condition or a property, all of which have read-only access to the state.
   func isCondition(_ brace: Int) -> Bool {
     let names = [
       "Always", "AlwaysEventually", "AlwaysPossible", "Assert", "Await", "Check", "Eventually", "EventuallyAlways",

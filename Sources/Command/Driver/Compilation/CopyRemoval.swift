@@ -1,13 +1,14 @@
 import Foundation
 
-/// Takes copies out of a function in LLVM IR, so that a guard reads the state in place.
+/// Removes memory copies from a function in LLVM IR, so that a guard reads the state in place.
 ///
 /// Swift 6.3 copies an `InlineArray` before reading an element at an unknown index. LLVM only removes such a copy if it
 /// copies a whole argument (`InstCombine`, `isOnlyCopiedFromConstantMemory`), not a part of one. In Raft, these copies
 /// take nearly half the time of a search.
 ///
-/// A local variable is removed if it only ever holds a copy of one place, and that place cannot be written before the
-/// variable is read. Its readers then read the place instead. Unrecognised code is left unchanged.
+/// A local variable is removed if it only ever holds a copy of one memory location, and that location cannot be written
+/// before the variable is read. The instructions that read the variable then read the original instead. Unrecognised
+/// code is left unchanged.
 struct CopyRemoval {
   /// The function's lines, from the head to the closing brace. A removed line is empty.
   private var lines: [Substring]
@@ -90,7 +91,7 @@ struct CopyRemoval {
     return again.withoutCopies()
   }
 
-  /// Removes those of the local variables that only hold a copy.
+  /// Removes each of the given local variables that only holds a copy.
   ///
   /// - Parameter isAnywhere: Whether the copy may come from any memory, and not only from a fixed offset in a read-only
   ///   argument.

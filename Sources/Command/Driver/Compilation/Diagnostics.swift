@@ -18,7 +18,7 @@ enum Diagnostics {
   ///
   /// A diagnostic begins with `path:line:column:`, and continues until the next one begins.
   ///
-  /// - Parameter sources: Each file as the user named it, and as the compiler got it.
+  /// - Parameter sources: For each file, the path that the user gave and the path that was passed to the compiler.
   static func filter(_ text: String, sources: [(path: String, compiled: String)], generated: String) -> String {
     if text.isEmpty { return "" }
     let all = text.split(separator: "\n", omittingEmptySubsequences: false)

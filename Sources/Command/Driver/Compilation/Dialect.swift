@@ -2,7 +2,8 @@ import Synchronization
 
 /// Declarations that shadow the library's, for a file that does not compile without them.
 ///
-/// A file is first compiled with none of them, so a file that compiles as it is never changes its meaning.
+/// A file is first compiled without any of these declarations, so they cannot change the meaning of a file that already
+/// compiles.
 struct Dialect: OptionSet, Sendable {
   let rawValue: Int
 
@@ -16,7 +17,8 @@ struct Dialect: OptionSet, Sendable {
   /// Makes `for (key, value) in map` compile. The library cannot conform `Map` to `Sequence`, because specifications
   /// written for earlier releases declare that conformance themselves.
   static let mapsAsSequences: Dialect = Dialect(rawValue: 8)
-  /// An extension of `Map` or a similar type can put its values into a `Queue`, which needs the real `BitwiseCopyable`.
+  /// Restores the generic constraints of version 0.4.1; see `ReleasedConstraints`. With them, an extension of `Map` or
+  /// a similar type can put its values into a `Queue`, which requires the real `BitwiseCopyable`.
   static let releasedConstraints: Dialect = Dialect(rawValue: 16)
 
   static let all: [Dialect] =

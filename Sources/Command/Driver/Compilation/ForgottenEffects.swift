@@ -1,9 +1,11 @@
-/// Finds actions and lines whose only closure is a guard. Since guards are optional, Swift treats that closure as the
-/// effect, and only warns that its result is unused. The action would then always be enabled, and do nothing.
+/// Finds calls such as `Action` and `Line` whose only closure was meant to be a guard.
+///
+/// Since guards are optional, Swift treats that closure as the effect, and only warns that its result is unused. The
+/// action would then always be enabled, and do nothing.
 enum ForgottenEffects {
   static let message = "this guard is not followed by an effect"
 
-  /// The compiler's output, with each such warning as an error.
+  /// The compiler's output, in which each unused-result warning for such a guard is turned into an error.
   ///
   /// - Parameter sources: The texts of the files, keyed by the paths that the compiler was given.
   static func promote(in output: String, sources: [String: String]) -> String {

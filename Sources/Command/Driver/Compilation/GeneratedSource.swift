@@ -14,7 +14,8 @@ enum GeneratedSource {
 
   /// Shadows `Inductive` with a function that discards its closure, so that the optimiser does not compile it.
   ///
-  /// Only proofs evaluate these lemmas. A file with few of them keeps them, so that a search and a proof share one build.
+  /// Only proofs evaluate `Inductive` lemmas. If a file has only a few, they are compiled anyway, so that a search and
+  /// a proof can share one build.
   static func omissionOfLemmas(in file: SpecificationFile) -> String {
     let texts = file.sources.map(\.source).filter { $0[...].has("Inductive") }
     let count = texts.reduce(0) { $0 + $1.components(separatedBy: "Inductive(").count - 1 }

@@ -1,6 +1,7 @@
 /// How a source uses Swift's `Set` and `Dictionary`, as far as its text shows.
 ///
-/// Testing the iteration order takes time, so a specification that mentions neither type is spared the test.
+/// Testing whether a specification depends on their iteration order takes time, so the test is skipped if the source
+/// mentions neither type.
 enum HashTableUse: Comparable {
   case absent
   case local

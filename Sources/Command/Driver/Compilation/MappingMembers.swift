@@ -1,6 +1,6 @@
-/// Finds a member of a log mapping that is ignored because `static` is missing, or is there by mistake.
+/// Finds a member of a log mapping that is ignored because it is wrongly declared with or without `static`.
 ///
-/// Swift takes such a member for an unrelated one, and silently uses the default of `LogMapping`.
+/// Swift does not match such a member to the `LogMapping` requirement, and silently uses the default implementation.
 struct MappingMembers {
   private struct Member {
     var name: String
@@ -13,7 +13,8 @@ struct MappingMembers {
   private static let instanceNames: Set<String> = [
     "specification", "initial", "hidden", "order", "identitiesComeFromLines", "begin",
   ]
-  /// A member with one of these types is meant for `LogMapping`, even if the mapping also uses it itself.
+  /// A member with one of these types is meant to satisfy a `LogMapping` requirement, even if the mapping's own code
+  /// also refers to it.
   private static let libraryTypes: Set<String> = ["LogOrder", "HiddenActions", "LogPreview"]
 
   private let mapping: String

@@ -1,6 +1,7 @@
 /// Type aliases that give the library's generic types the constraints that they had in version 0.4.1.
 ///
-/// Swift infers an alias's constraints in extensions and generic functions, as it did those of the released type.
+/// In extensions and generic functions, Swift infers an alias's constraints just as it inferred those of the type in
+/// 0.4.1.
 enum ReleasedConstraints {
   private static let types: [(name: String, parameters: String)] = [
     ("Action", "State: BitwiseCopyable"),

@@ -1,6 +1,6 @@
 /// Hints about code that compiles, but does not do what its author expects.
 package enum SourceHints {
-  /// A hint for each call whose result does not depend on the state alone.
+  /// A hint for each nondeterministic call, whose result depends on something other than the state.
   ///
   /// A search only notices such a call if two evaluations happen to differ, and it cannot tell the call's line.
   static func nondeterminism(in source: String, path: String) -> [String] {

@@ -25,9 +25,11 @@ extension SpecificationCompiler {
   /// The clang options for code that the first stage has already optimised.
   private static let codeGeneration = ["-O1", "-c", "-Xclang", "-disable-llvm-passes", "-mllvm", "-fast-isel=false"]
 
-  /// For a function that is marked `optnone`, LLVM 21 would use its fast instruction selector. That one folds a load of
-  /// Swift's error register into a comparison, as if the register were an address. Swift itself never writes such a load,
-  /// but the first stage leaves one where it has inlined the call of a function with typed throws.
+  /// The clang options for the last stage, which turn off LLVM's fast instruction selector.
+  ///
+  /// LLVM 21 would use that selector for functions marked `optnone`. It folds a load of Swift's error register into a
+  /// comparison, as if the register were an address. Swift itself never emits such a load, but the first stage leaves
+  /// one where it has inlined a call to a function with typed throws.
   private static let lastStage = ["-O2", "-c", "-mllvm", "-fast-isel=false"]
 
   /// - Returns: The path of clang's output, or nil if clang failed.
@@ -44,9 +46,10 @@ extension SpecificationCompiler {
     return try await run(toolchain.compiler, arguments, in: work).isSuccess
   }
 
-  /// Gives a function internal linkage, because LLVM only trusts what it infers about such functions. Half of the code
-  /// runs at most once. That code is not optimised, and is dropped if nothing calls it, which halves the compilation
-  /// time.
+  /// Prepares a function for LLVM by adjusting its linkage and attributes.
+  ///
+  /// LLVM trusts what it infers about a function only if the function has internal linkage. Half of the code runs at
+  /// most once, so that code is left unoptimised, and is dropped if nothing calls it. This halves the compilation time.
   private static func prepared(_ function: Substring) -> String {
     let first = LLVMIR.head(of: function)
     let isSeldomRun = first.hasSyntax(" swiftcc ") && isSeldomRun(first)

@@ -14,8 +14,8 @@ struct SpecificationCompiler: Sendable {
   /// The LLVM IR from a recent optimised build, if any. Reusing it saves a run of the compiler.
   var knownIR: String?
   private let identity: String
-  /// Whether the type checker should give up early in a file with programs, where diagnosing a mistake can take very
-  /// long.
+  /// Whether the type checker should give up early in a file that declares a `Role`, where diagnosing a mistake can
+  /// take a very long time.
   private var limitsTypeChecker = true
   private var dialect: Dialect = []
 
@@ -180,8 +180,8 @@ struct SpecificationCompiler: Sendable {
         .inconclusive, "\(file.path): the compiler could not produce SIL: \(result.errors.prefix { $0 != "\n" })")
     }
 
-    // The compiler reads the files in place, so one may have been saved since the key was made. A temporary copy has a
-    // path that no later command will use.
+    // Cache the result only if it can be reused. The compiler reads the files in place, so one may have been saved
+    // since the cache key was computed. And a temporary copy has a path that no later command will use.
     let isReusable = version.sources.allSatisfy {
       $0.url == $0.original && (try? Data(contentsOf: $0.url)) == Data($0.source.utf8)
     }
@@ -403,8 +403,8 @@ struct SpecificationCompiler: Sendable {
     let input = [try work.write("", to: "Empty.swift"), "-module-name", "Empty"] + moduleCacheArguments
     let arguments = ["-emit-library", "-Xlinker", "--strip-all", "-o", work.program.path] + input + linkArguments()
 
-    // Any toolchain can link the library. But the result would load that toolchain's runtime, and would stay in the
-    // cache after the user has switched back to the right one.
+    // Linking succeeds even with the wrong toolchain, so check for a mismatch. Otherwise the result would load that
+    // toolchain's runtime, and would stay in the cache after the user has switched back to the right one.
     async let mismatch = toolchain.mismatch
     guard try await run(toolchain.compiler, arguments, in: work).isSuccess, await mismatch == nil else { return nil }
     return try cache.add(work, inputs: sharedLibraryInputs)

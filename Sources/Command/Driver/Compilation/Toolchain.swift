@@ -53,7 +53,8 @@ package struct Toolchain: Sendable {
     text.firstMatch(of: /Swift version (\S+)(?: effective-\S+)? (\([^)]*\))/).map { "Swift version \($0.1) \($0.2)" }
   }
 
-  /// An error message if another compiler has built the library; nil if it was this one, or if that is not known.
+  /// An error message if the library was built by a different compiler; nil if the compilers match, or if that is
+  /// unknown.
   package var mismatch: String? { get async { mismatch(withVersion: await version) } }
 
   /// The same as `mismatch`, for a caller that has already asked the compiler for its version.

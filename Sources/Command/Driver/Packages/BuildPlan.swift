@@ -2,8 +2,8 @@ import Foundation
 
 /// The commands with which SwiftPM's native build system builds a package and its dependencies.
 ///
-/// The plan is read from two files: the manifest for llbuild has the commands, and `description.json` has the
-/// dependencies between C targets, which need not be built in any order.
+/// The plan is read from two files. The llbuild manifest has the commands. `description.json` has the dependencies
+/// between C targets, which do not have to be built in any particular order.
 struct BuildPlan {
   struct Module {
     /// The name for `swift build --target`. Unlike a module's name, it can contain hyphens.

@@ -10,7 +10,8 @@ struct SwiftPackage: Sendable {
   /// The specification's path, for messages.
   private let subject: String
 
-  /// Importing these modules does not start SwiftPM. Other modules that the package lacks are left to the compiler.
+  /// The modules that can be imported without running SwiftPM. If any other import is not found in the package, the
+  /// compiler is left to resolve it.
   private static let knownModules: Set<String> = Set(CompiledLibrary.moduleNames).union([
     "Darwin", "Dispatch", "Distributed", "Foundation", "FoundationEssentials", "FoundationInternationalization",
     "FoundationNetworking", "FoundationXML", "Glibc", "Musl", "Observation", "RegexBuilder", "Swift", "Synchronization",
@@ -95,7 +96,8 @@ struct SwiftPackage: Sendable {
 
   /// - Returns: The plan that SwiftPM has followed.
   private func swiftBuild(_ task: [String]) throws(CommandError) -> BuildPlan {
-    // A version manager chooses the tool by the name of the link, so links are only followed if necessary.
+    // Prefer the `swift` next to the compiler, without resolving symbolic links. A version manager decides which tool
+    // to run from the name of the link.
     let toolchain = try Toolchain.shared.get()
     let sibling = toolchain.compiler.deletingLastPathComponent().appending(path: "swift").path
     let swift = access(sibling, X_OK) == 0 ? sibling : toolchain.companion("swift")?.path ?? "swift"

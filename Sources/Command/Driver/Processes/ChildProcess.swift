@@ -1,7 +1,7 @@
 import CDistCheckCommand
 import DistCheckSystem
 
-/// A program that the command runs and waits for. Cancelling the task that runs it kills it.
+/// A program that the command runs and waits for. The process is killed if the task that runs it is cancelled.
 package struct ChildProcess: Sendable {
   /// Decides how the process reacts to Ctrl-C, and its priority.
   package enum Role: Sendable {
@@ -113,7 +113,7 @@ package struct ChildProcess: Sendable {
   }
 }
 
-/// Runs a function that blocks, without holding up one of the few threads that run tasks.
+/// Runs a blocking function on its own thread, so that it does not hold up one of Swift concurrency's few threads.
 package func onOwnThread(_ body: @escaping () -> Void) async {
   await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
     SystemThread {

@@ -17,7 +17,7 @@ struct TracedFunction {
   private let stack: StackPointers
   /// Swift's error registers. These registers look like memory, but have no address.
   private let errors: [Substring]
-  /// Loaded values that are only stored again, with their addresses.
+  /// The loaded values whose only use is to be stored elsewhere, with their addresses.
   private var copies: [Substring: Substring] = [:]
   private var copiedTaints: [Substring: String] = [:]
   private var prologue: [String] = []

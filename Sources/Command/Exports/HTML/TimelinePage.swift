@@ -1,7 +1,7 @@
 import DistCheckReporting
 import DistCheckXML
 
-/// The page of `distcheck verify --html`: the verdict, and the last events of each process in its lane.
+/// The page that `distcheck verify --html` writes: the verdict, and a lane with the last events of each process.
 package enum TimelinePage {
   private typealias Point = (x: Int, y: Int)
 

@@ -62,7 +62,7 @@ extension CheckCommand {
 
   var demandsTables: Bool { tables == .always || tableRows != nil }
 
-  /// Whether the options analyse the compiled code, or can make a small model large.
+  /// Whether any option requires an analysis of the compiled code, or can turn a small model into a large one.
   var needsSpecializedCode: Bool {
     let analyzesCode = reduce || coverage.isSet || whyNot != nil || explainGuards || sieveUse == .always
     return analyzesCode || demandsTables || anyMessages

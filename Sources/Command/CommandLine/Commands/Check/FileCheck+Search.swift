@@ -79,7 +79,8 @@ extension FileCheck {
 
   /// Records the outcome of a search, and shows its report with the commands that replay or resume it.
   ///
-  /// - Parameter comparison: The comparison with an unoptimised build, if it can still withdraw the verdict.
+  /// - Parameter comparison: The pending comparison with an unoptimised build, if its result may still invalidate the
+  ///   verdict.
   func show(_ found: Report, of search: PlannedRun, isChosen: Bool, awaiting comparison: Comparisons.Entry? = nil) {
     var report = runner.companions.resolved(found)
     if let reductions = report.facts.size?.suggestions {

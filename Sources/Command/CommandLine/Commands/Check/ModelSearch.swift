@@ -78,8 +78,8 @@ struct ModelSearch: Sendable {
     return try await run(request, use)
   }
 
-  /// Runs a search that merges the steps of remote calls and skips covered states. Neither reduction needs a static
-  /// analysis.
+  /// Runs a search that merges the steps of remote calls, and skips states that an earlier state subsumes (see
+  /// `Covering`). Neither reduction needs a static analysis.
   ///
   /// - Returns: Nil if the model has no calls, or if its search plan rules out merging them.
   private func withReducedCalls(_ given: Request.Check) async throws -> Report? {

@@ -27,8 +27,8 @@ struct PreparedFile {
       start: options.start.name, acceptsGenericCode: !options.needsSpecializedCode)
 
     let manner: Builds.Manner = isAhead ? .background : .quiet
-    // A search that writes files must not be started twice, and lossy and distributed searches are meant for large
-    // models.
+    // Trying the unoptimised build first may run a search twice. That is not allowed for a search that writes files,
+    // and is pointless for lossy and distributed searches, which are meant for large models.
     let mayRepeat =
       options.checkpoint == nil && options.spill == nil && options.lossy == nil && !options.distributed.isSet
     let searches = !options.list && options.replay == nil

@@ -80,7 +80,7 @@ struct FileVerification {
   /// The programs that are compiled with the sizes that the log needs.
   private struct Programs {
     var make: (Build.Kind, Builds.Manner) async throws -> URL
-    /// Whether the optimised build for a mapping has yet to be compiled.
+    /// Whether the optimised build with the log mapping still has to be compiled.
     var lacksOptimized = false
   }
 
@@ -215,7 +215,9 @@ struct FileVerification {
     }
   }
 
-  /// If a note lists the options that would allow all gaps, rewrites it as a complete command that the user can paste.
+  /// Rewrites a note that suggests `--allow` options as a complete command that the user can paste.
+  ///
+  /// These options accept the log despite the gaps in what was verified. Other notes are returned unchanged.
   private static func withWholeCommand(_ note: String) -> String {
     let advice = Request.Verification.Gap.advice
     guard note.hasPrefix(advice) else { return note }
