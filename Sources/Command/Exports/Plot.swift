@@ -5,8 +5,8 @@ import Foundation
 /// Plots the quantities of a run. Each quantity is plotted against the constant that a sweep varies, and each
 /// distribution against time.
 ///
-/// A band covers the range from the least value to the greatest, so it shows both the effect of schedulers and
-/// imprecise results.
+/// A band spans the least to the greatest value. Its width therefore shows both how much the value depends on the
+/// scheduler and how imprecise the result is.
 package struct Plot {
   private typealias Band = (x: Double, lower: Double, upper: Double)
 

@@ -121,7 +121,8 @@ public struct Finding {
   func text(in model: ModelRun) -> String { model.label.map { "\($0): \(message)" } ?? message }
 }
 
-/// A counterexample, a witness that the user asked for, or a scenario that happens as written.
+/// An execution to show in a report: a counterexample, a witness that the user asked for, or a scenario that ran as
+/// written.
 public struct Exhibit {
   /// What the execution shows, such as `violates "consistent"`.
   public var title: String

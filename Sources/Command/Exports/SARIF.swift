@@ -146,7 +146,7 @@ private struct SARIFWriter {
         "location": place.with("message", message(parts.joined(separator: "; "))),
       ])
       guard withStates else { return json }
-      // The key is the whole path, because readers keep only one of two members with the same key.
+      // Use the whole path as the key, because a JSON parser keeps only one of two members with the same key.
       return json.with("state", .object(step.lines.map { .init(key: $0.path.visible(), value: message($0.text)) }))
     }
     return .object(["threadFlows": .array([.object(["locations": .array(steps)])])])

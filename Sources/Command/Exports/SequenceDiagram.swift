@@ -12,7 +12,7 @@ public struct SequenceDiagram: Equatable {
     /// message is received.
     public var sentAt: Int
     public var receivedAt: Int?
-    /// Whether the step that removes the message from the network loses it.
+    /// Whether the message is lost, rather than delivered, by the step that removes it from the network.
     public var isLost = false
 
     /// A note that says when the message was sent, for diagrams that draw it at its arrival. Nil unless other steps

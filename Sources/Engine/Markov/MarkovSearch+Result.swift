@@ -1,8 +1,8 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-// Many specifications with quantities check nothing else except deadlock. For them, this exploration replaces the usual
-// search.
+// Many specifications with quantities check nothing else apart from deadlock. For those, the exploration that builds
+// the Markov model replaces the usual search.
 extension MarkovSearch {
   /// The features that change neither the counts nor the verdict of a search. With any other feature, the search has to
   /// run.

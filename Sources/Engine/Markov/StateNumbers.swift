@@ -1,8 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// Numbers fixed-width sequences of words in the order in which they are added. Several threads can look up at once, as
-/// long as no thread adds.
+/// Assigns consecutive numbers to fixed-width sequences of words as they are added. Several threads can perform lookups
+/// concurrently, as long as no thread is adding a sequence.
 final class StateNumbers {
   let width: Int
   private let words = Column<UInt64>()

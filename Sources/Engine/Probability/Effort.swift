@@ -6,10 +6,11 @@ package struct Effort: Sendable {
   package var precision = 1e-6
   /// The work to spend on an exact fraction before settling for an interval.
   package var exactWork = 200_000_000
-  /// Iteration and elimination take turns on a component until one of them has solved it. This is the work of the first
-  /// turn of iteration, and it doubles with every turn. Tests set it to favour one method.
+  /// The work budget for the iterative method's first turn. Iteration and elimination take turns on a strongly
+  /// connected component until one of them has solved it, and the budget doubles with every turn. Tests set it to
+  /// favour one method.
   package var iterationWork: Int = 40_000
-  /// The work of the first turn of elimination, which doubles in the same way.
+  /// The work budget for the elimination method's first turn. Like `iterationWork`, it doubles with every turn.
   package var eliminationWork: Int = 20_000
   /// The maximum number of branches in a model that is built from copies of the given model.
   package var mostBranches = 50_000_000

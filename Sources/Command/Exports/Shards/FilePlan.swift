@@ -1,7 +1,7 @@
 import DistCheckReporting
 
-/// The models that a job lists for one file. A shard writes the plans of its files into its closing line, so that
-/// `distcheck merge` can open the same ledger as a single run, and notices a search that no shard has reported.
+/// The models that a job lists for one file. A shard writes the plans of its files into the last line of its output.
+/// From them, `distcheck merge` rebuilds the ledger of an unsharded run, and detects any search that no shard reported.
 struct FilePlan: ReflectedCodable {
   struct Model: ReflectedCodable {
     var specification: String

@@ -175,7 +175,7 @@ private func precedence(_ verdict: CheckResult.Verdict, _ expectation: Report.Ex
 }
 
 extension SimulationReport {
-  /// This report with the walks of another shard added. It keeps its own finding, seed and estimates.
+  /// Returns this report with another shard's walks added. The finding, seed and estimates remain those of this report.
   fileprivate func adding(_ other: SimulationReport) -> SimulationReport {
     var sum = self
     let counts: [WritableKeyPath<SimulationReport, Int>] = [

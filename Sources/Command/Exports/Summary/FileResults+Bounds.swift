@@ -1,14 +1,15 @@
 import DistCheckReporting
 
 extension FileResults {
-  /// For each specification, a sentence that lists the constants of its models that hold. `isAbridged` is true if some
-  /// constants are only counted instead of listed.
+  /// For each specification, a sentence that lists the constants of the models whose properties hold. `isAbridged` is
+  /// true if some constants are only counted instead of listed.
   var bounds: [(text: String, isAbridged: Bool)] {
     let claims = properties.filter(\.isAssertion).map { Set($0.models(.holds)) }
     let searches = Set(holding + claims.joined()).sorted()
     return searches.groups { models[$0].specification }.compactMap { specification, all in
       let own = claims.filter { !$0.isDisjoint(with: all) }
-      // If every model violates some property, use them all, since their other properties may still hold.
+      // If every model violates some property, list the constants of all models, since their other properties may still
+      // hold.
       let checked = all.contains(where: holding.contains) ? all.filter(holding.contains) : all
       let owner = hasSeveralSpecifications ? specification.map { $0 + " " } ?? "" : ""
       return bounds(of: checked, own).map { ("Checked \(owner)for \($0).", $1) }

@@ -57,8 +57,8 @@ extension FileResults {
       [claim.kind == .deadlock ? nil : models[model].specification, claim.kind?.rawValue, claim.name]
     }
 
-    // The first model may not check all properties, so a new property is inserted after its predecessor in its own
-    // model.
+    // The first model may not check all properties. So insert each newly seen property after the one that precedes it
+    // in the model where it was found.
     var order: [[String?]] = []
     for model in models.indices {
       var next = order.count
@@ -169,7 +169,8 @@ extension FileResults {
   /// The settings that are meant to violate a property.
   func causes(of property: PropertyResult) -> [String] {
     let holding = property.models(.holds).map { models[$0] }
-    // A side effect in a deliberately broken model is listed only if the property holds in no other model.
+    // A deliberately broken model may violate this property as a side effect. List such a model only if the property
+    // holds in no other model.
     if property.breakers.isEmpty && holding.isEmpty {
       return property.models(.failsOnPurpose).map { "\(models[$0].name.quoted) (as a side effect)" }
     }

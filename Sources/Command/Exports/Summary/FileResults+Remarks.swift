@@ -62,7 +62,8 @@ extension FileResults {
 
   var isOfSafetyOnly: Bool { models.contains { $0.report?.verdict == .holds && $0.report?.isOfSafetyOnly ?? false } }
 
-  /// Whether a property that holds depends on more than the sizes and constants of the models.
+  /// Whether some "holds" verdict comes with a caveat other than the sizes and constants of the models, such as
+  /// fairness.
   var isQualified: Bool {
     let isAssumed = !(assumptions + ignoredDeadlocks).isEmpty
     return properties.contains { $0.mark == .holds && !$0.isGoal && (isAssumed || $0.isLimited || $0.needsFairness) }
@@ -102,8 +103,8 @@ extension FileResults {
     indices.isEmpty ? [] : [indices == holding ? "\(text)." : "\(text) in \(names(indices))."]
   }
 
-  /// Lines for the actions that no model enables. Only a complete search can show this, and a search that was stopped
-  /// might still have enabled them.
+  /// Lines that report the actions that are never enabled in any model. An action is reported only on the evidence of a
+  /// complete search. If another search was stopped early, the action might still be enabled in its unexplored states.
   var idleActions: [String] {
     let reports = models.compactMap(\.report)
     let enabled = Set(reports.flatMap { $0.actions.filter { $0.coverage.enabled > 0 }.map($0.subject) })
@@ -132,7 +133,7 @@ extension FileResults {
     return lines.isEmpty ? [] : ["Not modelled:"] + lines
   }
 
-  /// The assumptions behind quantities, and why searches are slow.
+  /// Notes on the assumptions under which quantities were computed, and on why searches were slow.
   var notes: [String] {
     collect { $0.expectation.isMet ? $0.quantities.notes + $0.chanceNotes + $0.allocationNotes : [] }.map {
       text, found in

@@ -96,9 +96,9 @@ package struct FileResults {
 
   // MARK: What sets a model apart
 
-  /// The usual value of each constant among the models that have the same constant names. This is the most common size,
-  /// or the most common default, since defaults can depend on sizes. Shards of earlier releases record no defaults, so
-  /// their actual values are used instead.
+  /// The usual value of each constant among the models that have the same constant names. For a size, this is its most
+  /// common value. For any other constant it is the most common default, since defaults can depend on sizes. Shards
+  /// from earlier releases record no defaults, so their actual values are used instead.
   private func usualConstants(of model: Model) -> [JSON.Member] {
     let alike = models.filter {
       $0.constants.map(\.key) == model.constants.map(\.key)

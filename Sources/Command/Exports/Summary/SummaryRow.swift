@@ -7,7 +7,8 @@ struct SummaryRow {
   var result: String = ""
   var details: [String] = []
   var separator: String = ""
-  /// The heading of the details' column. If there is one, a long list can move below the row, after this text.
+  /// The heading of the details column. If it is set, a long list of details can move below the row, where this heading
+  /// introduces it.
   var detailsHeading: String?
 
   func lines(nameWidth: Int, _ style: Style, columns: Int) -> [String] {
@@ -27,7 +28,7 @@ struct SummaryRow {
     let afterResult = start + result.width + 2
     let column = columns - afterResult >= min(24, details.map(\.width).max() ?? 0) ? afterResult : 6
     let beside = details.flowed(to: columns - column, separator: separator)
-    // A list is easier to find in its column, so it only moves if the row becomes at least two lines shorter.
+    // The details are easier to find in their column, so move them below the row only if that saves at least two lines.
     if let below = headedDetails(width: columns - 6), beside.count - (1 + below.count) >= 2 {
       put(below, at: 6)
     } else {

@@ -15,7 +15,8 @@ extension Exhibit {
     return lines + ["}"] + trace.modifiers + (outcome.map { [".expects(\($0))"] } ?? [])
   }
 
-  /// The expectation of a scenario that replays a counterexample. Scenarios check no temporal property.
+  /// The expected outcome, as Swift source, of a scenario that replays a counterexample. Nil for a temporal property,
+  /// since scenarios do not check those.
   static func outcome(violating name: String, _ kind: String) -> String? {
     kind == "deadlock"
       ? ".deadlocks" : ["always", "step", "refinement"].contains(kind) ? ".violates(\(name.swiftLiteral))" : nil

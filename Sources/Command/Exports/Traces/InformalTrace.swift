@@ -2,10 +2,11 @@ import DistCheckReporting
 
 /// The Informal Trace Format of Apalache and Quint (Apalache's ADR 15).
 ///
-/// Each part of the state becomes a variable. So does the action, under the name that Quint uses for it. A value's
-/// encoding depends on its type, so a variable has the same form in all states.
+/// Each part of the state becomes a variable. The step's action becomes a variable too, with the name that Quint gives
+/// it. A value's encoding depends on its type, so a variable has the same form in all states.
 struct InformalTrace {
-  /// Whether the fields of records get names that Python allows. The reader itf-py makes named tuples of records.
+  /// Whether record fields get names that are valid in Python. The itf-py parser needs this, because it turns records
+  /// into named tuples.
   var usesPythonNames = false
 
   private static let action = "mbt::actionTaken"
@@ -73,7 +74,7 @@ struct InformalTrace {
     }
   }
 
-  /// The key of a dictionary, which the JSON of a state has as text. A key that consists of several values stays text.
+  /// Converts a dictionary key, which the state's JSON stores as text, to a typed value. A compound key remains text.
   private func key(_ text: String, _ shape: JSON) -> JSON {
     if shape == "integer" { return Self.bigint(text) }
     if shape == "plain" {

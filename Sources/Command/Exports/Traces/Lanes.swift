@@ -86,7 +86,7 @@ private struct Lanes {
   }
 
   /// The parts of the initial state that have to be printed, because no later step shows their old values. If all
-  /// entries of a map start equal, a change to one entry shows the value of all.
+  /// entries of a map are initially equal, a change to any one entry reveals the initial value of them all.
   private var constantParts: [String] {
     // A change to one element of an array or a dictionary does not reveal the others.
     let collections = trace.openingLines.filter { $0.text.hasPrefix("[") }.map { $0.path + "[" }

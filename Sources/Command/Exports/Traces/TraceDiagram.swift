@@ -64,8 +64,8 @@ struct TraceDiagram {
     return lines + TraceListing(trace: trace).endings.map { note(everybody, $0) }
   }
 
-  /// Keeps letters, digits and the allowed characters, and encodes every other character by its code point. At the
-  /// beginning of a text, the allowed characters can be markup too.
+  /// Keeps letters, digits and the allowed characters, and encodes every other character by its code point. An allowed
+  /// character is also encoded if it begins the text, because it could be read as markup there.
   private static func encoded(_ text: String, allowing allowed: String, _ code: (UInt32) -> String) -> String {
     text.visible().unicodeScalars.enumerated().map { index, scalar in
       scalar.properties.isAlphabetic || scalar.properties.numericType != nil

@@ -112,7 +112,8 @@ package struct AbstractView {
   /// For each part of the specification, a hash of its results in a state, or nil for a property with an evaluation
   /// error.
   ///
-  /// The search does not evaluate goals in every state, so an error that it never meets must not hide the other parts.
+  /// The search does not evaluate goals in every state, so it may never encounter a goal's evaluation error. Such an
+  /// error must not prevent the other parts from being compared.
   private func observations(of state: [UInt64], _ system: TransitionSystem) -> [(part: String, hash: UInt64?)] {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }

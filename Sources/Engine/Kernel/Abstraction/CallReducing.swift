@@ -1,5 +1,5 @@
-/// Reduces the search of a program that calls services. It merges each private step into the preceding step, and sets
-/// up `Covering`.
+/// Reduces the search of a program that calls services. It merges each step that other processes cannot observe into
+/// the preceding step, and sets up `Covering`, which lets the search skip redundant states.
 ///
 /// Both reductions depend on what the specification observes, which the search finds out while it runs.
 package protocol CallReducing: Abstraction {
@@ -13,7 +13,9 @@ package protocol CallReducing: Abstraction {
   func keepPathsShort()
 }
 
-/// The parts of a state that only add possibilities: late requests need not arrive, and faults need not happen.
+/// The parts of a state that can only allow more behaviours: late requests and the unused fault budget. (A request is
+/// late if its caller has stopped waiting.) They rule nothing out, because a late request need not arrive and a fault
+/// need not happen.
 ///
 /// One state *covers* another if it has all the other's late requests, has used no more faults, and is equal otherwise.
 /// It can then take every step that the other can, and the successors cover each other in the same way (Finkel and

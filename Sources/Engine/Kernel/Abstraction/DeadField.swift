@@ -1,7 +1,7 @@
 import DistCheckRuntime
 
-/// A part of the state whose value does not matter in some states. In those states, a reduced search stores one value
-/// in place of many.
+/// A part of the state whose value does not matter in some states. There, a reduced search replaces the value with a
+/// standard one, so that states that differ only in this value are stored once.
 package struct DeadField: Codable, Sendable {
   package enum Change: Codable, Sendable {
     /// Overwrite the field with these bytes.

@@ -41,8 +41,8 @@ package struct DeadValues: Codable, Sendable {
     return reduced
   }
 
-  /// The execution that a path of the reduced system stands for, including the receipts of dead messages. Returns nil
-  /// if there is none.
+  /// Expands a path of the reduced system into a full execution, by inserting the steps that receive dead messages.
+  /// Returns nil if there is no such execution.
   ///
   /// Resetting a field changes no ordinal, so the replay can use the same reduced states as the search.
   ///

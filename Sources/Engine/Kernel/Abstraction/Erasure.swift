@@ -1,21 +1,22 @@
 /// Omits values that nothing reads from the states of a search: ghost fields and dead locals.
 ///
 /// Guards and effects are compiled code, so the only way to learn what they read is to run them. A search starts by
-/// erasing everything that is not known to be read. Reading an erased value traps at once. The trap shows which value
-/// has to be kept, and the search restarts. So a search that ends without such a trap has never depended on an erased
-/// value.
+/// keeping only the values that it knows are read, and erasing the rest. Reading an erased value traps immediately. The
+/// trap shows which value has to be kept, and the search restarts. So a search that ends without such a trap has never
+/// depended on an erased value.
 package protocol Erasure: AnyObject {
   /// The bytes that actions read and that erasure may reset, namely those of the locals.
   var resettableBytes: Set<Int> { get }
 
-  /// The system without the values that are not known to be read. Its steps keep their numbers and ordinals.
+  /// Returns a system that keeps a ghost field or local only if something is known to read it. Its steps keep their
+  /// numbers and ordinals.
   func erasing(_ system: TransitionSystem) -> TransitionSystem
 
   /// - Parameter isOfAction: Whether the error occurred in a guard or an effect.
   func learn(from fault: EvaluationError, isOfAction: Bool) -> ErasureLesson
 
-  /// Keeps every value that can be read. A reduced search needs this, because it skips states in which a value would be
-  /// read.
+  /// Keeps every value that `accesses` says might be read. A reduced search cannot rely on traps to discover reads,
+  /// because it may skip the very states in which a value is read.
   func keep(_ accesses: StateAccesses)
 
   /// Stops erasing the locals at each line that has fairness and can loop back to itself. The fairness check has to
@@ -58,8 +59,9 @@ package struct GhostField: Equatable, Sendable {
 }
 
 extension Erasure {
-  /// Learns from a few random walks, which reach the last lines of programs long before a search does. The walks only
-  /// save restarts; the result of the search does not depend on them.
+  /// Runs a few random walks to learn which values are read, since a walk reaches the last lines of a program long
+  /// before a search does. The walks only reduce the number of restarts; the result of the search does not depend on
+  /// them.
   ///
   /// - Returns: The step in which an action reads a ghost field, if a walk takes one.
   package func learnFromWalks(of system: TransitionSystem, checksLiveness: Bool) -> CheckResult.Fault? {
@@ -68,8 +70,8 @@ extension Erasure {
 
     var erased = erasing(system)
     var number = 0
-    // Run the actions alone first. Once a property causes a ghost field to be stored, a read by an action goes
-    // unnoticed.
+    // First run the actions without evaluating properties. Once a property has read a ghost field, the field is stored,
+    // and an action that wrongly reads it would no longer be detected.
     for isChecking in ghosts.isEmpty ? [true] : [false, true] {
       let end = number + 12
       while number < end && !limit.isReached {
@@ -91,8 +93,8 @@ extension Erasure {
     return ghosts.isEmpty || limit.isReached ? nil : leak(in: system)
   }
 
-  /// Looks for a step in which a ghost field reaches another field without being read: through an `inout` argument, or
-  /// as the result of a mutating method.
+  /// Looks for a step in which a ghost field affects another field without triggering the trap for reads. This can
+  /// happen through an `inout` argument, or through the result of a mutating method.
   private func leak(in system: TransitionSystem) -> CheckResult.Fault? {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }

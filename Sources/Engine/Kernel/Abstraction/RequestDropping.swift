@@ -1,13 +1,14 @@
 /// Removes *inert* late requests from the states of a search. A request is late if its caller no longer waits, and
 /// inert if handling it changes nothing.
 ///
-/// It learns as an ``Erasure`` does. The search tests in every state that the chosen requests are inert, and fails if
-/// one is not. It also fails if that test takes too long; see ``RequestProbeLimit``.
+/// Like an ``Erasure``, it learns from errors which requests have to be kept. The search tests in every state that the
+/// dropped requests are inert, and fails if one is not. It also fails if that test takes too long; see
+/// ``RequestProbeLimit``.
 package protocol RequestDropping: AnyObject {
   /// The names of the services and methods whose late requests are dropped.
   var fields: [String] { get }
 
-  /// The actions that could have taken a dropped request, although the search has not seen them enabled.
+  /// The actions that could have received a dropped request, even though the search never found them enabled.
   var takers: [String] { get }
 
   /// An encoding of which requests are dropped, for saving in a checkpoint.

@@ -5,8 +5,9 @@ import DistCheckSystem
 /// Limits the time that a search spends on probes, which run a handler to see whether a dropped request changes
 /// anything.
 ///
-/// Probes run in every state, including states that no request reaches. A correct handler may loop forever there, or be
-/// very slow. The search must then keep the late requests instead of waiting for it.
+/// Probes run in every state, including states in which the request would never really arrive. Even a correct handler
+/// may loop forever there, or be very slow. The search must then keep the late requests instead of waiting for the
+/// handler.
 ///
 /// All workers share one limit. Its memory is never released.
 package struct RequestProbeLimit {
@@ -30,14 +31,15 @@ package struct RequestProbeLimit {
 
   /// Runs the probes of a state, as part of the evaluation of a property. Their evaluation errors reach the caller.
   ///
-  /// - Returns: Whether they have ended in time. After the first `false`, no probe runs again.
+  /// - Returns: Whether the probes finished in time. After the first `false`, no probe runs again.
   package func run(_ probes: Probes, _ context: UnsafeMutableRawPointer) -> Bool {
     guard ce_load(spentNanoseconds) < Self.allowedNanoseconds else { return false }
 
     let start = ContinuousClock.now
     var outcome = attempt(probes, context)
     if outcome != CE_OK || ContinuousClock.now - start > threshold {
-      // The thread may only have been waiting for a processor, so a second attempt measures its processor time.
+      // The delay may only mean that the thread was waiting for a processor. So run the probes again, and measure the
+      // processor time that they use.
       let before = processorTimeAfterSignals()
       outcome = attempt(probes, context)
       let used = processorTimeAfterSignals() - before

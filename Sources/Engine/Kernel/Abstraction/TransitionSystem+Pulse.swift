@@ -3,8 +3,8 @@ extension TransitionSystem {
   /// change.
   ///
   /// Fairness counts only steps that change the state. If such a step seemed to change nothing, fairness would force a
-  /// different step, which could hide a behaviour. So the step flips an extra bit after the state, called the pulse.
-  /// All paths stay the same.
+  /// different step, which could hide a behaviour. So the step flips an extra bit, called the pulse, that is appended
+  /// to the state. The system still has the same paths.
   ///
   /// - Parameter plain: The actions before a view is applied.
   package func withPulse(_ plain: [ActionTable]) -> TransitionSystem {

@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 
-/// Presents each combination of an action's instance and an outcome of its draws as one instance of a new action. To a
-/// search, a draw is then a choice like any other.
+/// Turns an action with random draws into an action that has one instance for each pair of an original instance and an
+/// outcome of the draws. A search can then treat a draw like any other nondeterministic choice.
 ///
 /// The high bits of an ordinal select the instance, and the low bits select the outcome. Few bit patterns are real
 /// outcomes, so most ordinals are disabled.

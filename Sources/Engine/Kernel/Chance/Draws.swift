@@ -1,10 +1,10 @@
 public import CDistCheckEngine
 
-/// The draws of the effect that this thread is evaluating.
+/// The random draws made by the effect that this thread is evaluating.
 ///
-/// An effect is compiled code, so its outcomes are found by running it once for each. An outcome is a number. Each draw
-/// reads the next few bits of that number, starting with the highest, as the index of the option to return. The last
-/// draw that has a further option determines the next outcome.
+/// An effect is compiled code, so its outcomes are enumerated by running it once per outcome. An outcome is encoded as
+/// a number. Each draw reads the next few bits of that number, starting with the highest, as the index of the option to
+/// return. The next outcome is found by advancing the last draw that still has an untried option.
 @frozen @usableFromInline
 package struct Draws {
   @usableFromInline let own: UnsafeMutablePointer<ce_draws>

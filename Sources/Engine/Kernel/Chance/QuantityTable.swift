@@ -61,7 +61,8 @@ package struct Question: Codable, Equatable, Sendable {
     kind == .almostSurely || bound == nil && (kind == .sum || kind == .value || kind == .probability && !hasCondition)
   }
 
-  /// The times at which a distribution is given: each step up to the bound, or 21 times in continuous time.
+  /// The time points at which a distribution is computed: every step up to the bound or, in continuous time, 21 evenly
+  /// spaced points from 0 to the bound.
   package static func times(upTo bound: Fraction, isContinuous: Bool) -> [Fraction] {
     isContinuous ? (0...20).map { bound * Fraction($0, 20) } : (0...bound.numerator).map { Fraction($0) }
   }

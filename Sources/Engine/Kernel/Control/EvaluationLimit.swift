@@ -24,7 +24,8 @@ package final class EvaluationLimit {
   }
 }
 
-/// Runs a body that evaluates a specification, and abandons evaluations that do not terminate after the time limit.
+/// Runs a body that evaluates a specification. Once the time limit has passed, evaluations that fail to terminate are
+/// abandoned.
 public func leavingEndlessEvaluations<Value, Failure>(
   after limit: Duration, _ body: () throws(Failure) -> Value
 ) throws(Failure) -> Value {

@@ -36,7 +36,8 @@ extension TransitionSystem {
     }
 
     if let renumber {
-      // A step property takes steps again, and those steps must respect the budget too.
+      // When counters are renumbered, a step property recomputes the steps from the source state. Those steps must
+      // respect the fault budget too.
       system.properties = properties.map { property in
         var written = property
         written.predicate = property.writtenPredicate ?? property.predicate

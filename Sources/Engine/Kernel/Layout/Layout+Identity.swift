@@ -8,8 +8,8 @@ extension Layout {
     public var count: Int
     /// The identifier of the Swift type.
     public let type: ObjectIdentifier
-    /// The prefix of identity names, such as `n` in `n0`. It is replaced if two kinds share it. Nil if it is never
-    /// replaced.
+    /// The prefix of identity names, such as `n` in `n0`. If two kinds share a prefix, it is replaced with a longer
+    /// one. Nil for a kind whose names are never changed in this way.
     package var prefix: String?
 
     public init(name: String, count: Int, type: Any.Type) {

@@ -14,7 +14,8 @@ extension Layout {
     /// The error message for an access to a sealed network.
     package static var brokenSeal: StaticString { "the messages of a sealed network are read" }
 
-    /// Whether a message can stay in flight when it is received, instead of always or never doing so.
+    /// Whether receiving a message may either remove it or leave a duplicate in flight. This is false for a network
+    /// that always removes received messages, and for one that never does.
     package func duplicates(in state: UnsafeRawPointer) -> Bool {
       !list.isSet(state + bytes.lowerBound)
         && state.load(fromByteOffset: transport, as: UInt8.self) & Self.duplicating != 0

@@ -6,8 +6,8 @@ extension Layout {
     case counter(ObjectIdentifier)
     case processes
     case perRequest
-    /// A program counter. The dictionary gives a bit mask of the values for each name in the program, and `assertions`
-    /// lists the lines that assert.
+    /// A program counter. The dictionary maps each name in the program to a bit mask of the counter values that it
+    /// stands for, and `assertions` lists the lines that are assertions.
     case line([String: UInt64], assertions: [String])
     case service
     /// The body of a request or reply, which traces label with the given name.
@@ -121,7 +121,7 @@ extension Layout {
     }
   }
 
-  /// The layout after a change to each part that has a feature, inner parts first.
+  /// Returns a copy of the layout with `change` applied to each part that has a feature, innermost parts first.
   ///
   /// - Parameter change: Receives the part, and its field name as in ``Site``.
   package func changingFeatures(at field: String = "", _ change: (inout Layout, _ field: String) -> Void) -> Layout {

@@ -4,8 +4,8 @@ public import CDistCheckEngine
 /// which has only the bits that can differ.
 ///
 /// Once their unused payload bytes are cleared, two states are equal exactly when their packed words are. The packed
-/// words leave out padding and impossible bits. Two-phase commit with eight resource managers takes 36 bits of a struct
-/// of 32 bytes.
+/// words leave out padding and bits that can never be set. For example, a state of two-phase commit with eight resource
+/// managers is a 32-byte struct, but packs into 36 bits.
 @usableFromInline
 package struct Packing {
   /// The number of words in an unpacked state.

@@ -1,8 +1,9 @@
 /// The nodes to which messages are addressed, each with the bits that make up its *local state*. These bits are part of
 /// the *core*, which is a state without its messages.
 ///
-/// The division only decides how many messages are found to be equivalent, never whether the result is correct. A
-/// message without a recognisable address goes to a receiver whose local state is the whole core.
+/// How the bits are divided among the receivers affects only how many messages are found to be equivalent, never
+/// whether the result is correct. A message without a recognisable address goes to a receiver whose local state is the
+/// whole core.
 package struct Receivers {
   package struct Receiver {
     package var bits: [UInt64]

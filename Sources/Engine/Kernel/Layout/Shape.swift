@@ -28,7 +28,7 @@ package indirect enum Shape {
     package var isOrdered: Bool { self != .set && self != .bag }
   }
 
-  /// - Parameter example: A value of the layout. Only a value shows whether a network is a set.
+  /// - Parameter example: A sample value. The layout alone does not show whether a network is a set.
   /// - Parameter enclosing: The pooled types that contain the value.
   package init(_ layout: Layout, example: UnsafeRawPointer? = nil, inside enclosing: [PooledType] = []) {
     if let pooled = layout.pooled {

@@ -22,7 +22,8 @@ public indirect enum Value: Equatable {
   /// An optional without a value.
   package static var absent: Value { .name("nil") }
 
-  /// The argument of a step that serves a request whose caller no longer waits. JSON and saved runs have this text.
+  /// The argument of a step that serves a request whose caller has stopped waiting. This exact text appears in JSON
+  /// output and in saved runs.
   package static var lateRequest: Value { .name("too late") }
 
   public struct Field: Equatable {

@@ -30,7 +30,7 @@ public struct SearchOptions: Equatable, Sendable {
     /// Stores a hash of each state. `bits` is the length of the hash, from 8 to 32.
     case hashCompaction(bits: Int)
     /// Sets three bits for each state in an array of the given size. If `bytes` is nil, the size is 256 MB, or a
-    /// quarter of the memory for states if that is less. The whole array is soon in use.
+    /// quarter of the memory limit for states if that is less. The search soon touches all of the array's memory.
     case bitstate(bytes: Int?)
   }
 
@@ -78,8 +78,8 @@ public struct SearchOptions: Equatable, Sendable {
   /// they are checked only after all states have been explored.
   public var looksAtLivenessOnTheWay = true
 
-  /// Whether to work out which fairness assumptions each temporal property that holds needs, regardless of the cost.
-  /// This is always done when it is cheap.
+  /// Whether to work out, regardless of the cost, which fairness assumptions are needed for each temporal property to
+  /// hold. This is always done when it is cheap.
   public var explains = false
 
   /// Whether to find the most readable of all shortest counterexamples (see `Simplicity`). This takes about as long as

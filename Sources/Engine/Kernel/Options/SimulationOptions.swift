@@ -16,8 +16,8 @@ public struct SimulationOptions: Equatable, Sendable {
   package var shorteningTimeLimit: Duration?
   /// The finding to look for, or nil to stop at the first finding of any kind.
   ///
-  /// A walk always ends at its first finding. Any other finding is reported only if the awaited one was not found,
-  /// except that an evaluation error is always reported.
+  /// A walk always ends at its first finding. A finding other than the awaited one is reported only if no walk produced
+  /// the awaited one. Evaluation errors are the exception: they are always reported.
   public var awaited: Awaited?
   /// Whether to search the states of the walks for fair lassos that violate a temporal property.
   public var checksLiveness = true

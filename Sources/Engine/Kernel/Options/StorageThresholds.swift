@@ -52,7 +52,8 @@ public struct StorageThresholds: Equatable, Sendable {
 
   // MARK: Disk
 
-  /// In a search that can spill, frontier entries get the memory divided by this number. The store gets the rest.
+  /// The divisor that gives the frontier's share of memory in a search that can spill to disk. For example, 4 gives the
+  /// frontier entries a quarter of the memory. The store gets the rest.
   public var itemShare = 4
 
   public init() {}

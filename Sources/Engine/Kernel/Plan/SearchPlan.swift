@@ -1,8 +1,8 @@
 /// What a search does: each feature that was asked for is either on, or off for a stated reason.
 ///
 /// A plan is a pure function of `RequestedFeatures` and `SearchRule.all`. No other code decides whether two features
-/// combine. While a search runs, timing may still choose among the features that are on. For example, it gives up a
-/// transition cache that does not pay.
+/// can be combined. A running search may still use timing to choose among the features that are on. For example, it
+/// stops using the transition cache if the cache saves no time.
 package struct SearchPlan: Sendable {
   /// Two features that were both asked for explicitly, and cannot be used together.
   package struct Refusal: Sendable {

@@ -29,8 +29,8 @@ extension PooledType {
     }
   }
 
-  /// - Parameter enclosing: The pooled types that contain this one. A type that contains itself has an unknown shape
-  ///   there.
+  /// - Parameter enclosing: The pooled types that contain this one. Where a recursive type occurs inside itself, its
+  ///   shape is `.unknown`.
   func shape(inside enclosing: [PooledType]) -> Shape {
     guard !enclosing.contains(self) else { return .unknown }
     func shape(of tag: UInt64) -> Shape? { element(tag: tag).map { Shape($0, inside: enclosing + [self]) } }

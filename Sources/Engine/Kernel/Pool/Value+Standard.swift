@@ -1,5 +1,5 @@
-// Strings, arrays, dictionaries and floating-point numbers are variants with names that no enum case can have. New
-// cases of `Value` would break the exhaustive switches of released programs.
+// Strings, arrays, dictionaries and floating-point numbers are represented as `.variant` values, with names that no
+// enum case can have. Adding cases to `Value` instead would break existing programs that switch over it exhaustively.
 extension Value {
   private static let stringName: String = "Swift.String"
   private static let arrayName: String = "Swift.Array"

@@ -46,7 +46,7 @@ public struct CheckResult {
     /// For a property that holds, a minimal set of fairness assumptions under which it holds. Nil if the set was not
     /// computed.
     public var needs: [String]?
-    /// For a counterexample, the fairness assumptions that would each rule it out.
+    /// For a counterexample, the fairness assumptions of which any one would rule it out.
     public var excludedBy: [String]
     /// The reason why the property was not checked, if it was not.
     public var obstacle: String?

@@ -1,6 +1,7 @@
 /// An explanation, for the user, of why a line of a log was rejected.
 public struct Rejection {
-  /// The number of states that the specification could be in before the line. The candidates come from the first few.
+  /// The number of states that the specification could be in before the line. Only the first few of these states are
+  /// examined for `candidates`.
   public var stateCount: Int
   public var candidates: [Candidate]
   /// Whether there are more candidates than are shown.

@@ -20,7 +20,8 @@ package struct SearchFacts: Equatable, Sendable {
   package var droppedRequests: [String] = []
   /// The actions that the search merged into the preceding step.
   package var mergedSteps: [String] = []
-  /// Whether late requests were served at once. The search then has not seen the faults that could hit them.
+  /// Whether the search served late requests (those whose caller has stopped waiting) immediately. If so, it has not
+  /// explored the faults that could affect these requests while they are in flight.
   package var hasServedRequestsEarly: Bool = false
   /// The services and methods whose late requests were used for `Covering`. Includes "fault budget" if unused faults
   /// were used too.

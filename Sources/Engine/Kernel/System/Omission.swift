@@ -4,7 +4,8 @@ package struct Omission {
   package let behaviour: String
   /// What to write in the specification to add the behaviour.
   package let remedy: String
-  /// Whether a verdict has to mention the omission. It need not if the fault budget rules the behaviour out anyway.
+  /// Whether a verdict has to mention the omission. This is unnecessary if the fault budget rules the behaviour out
+  /// anyway.
   package let matters: (CheckResult) -> Bool
 
   package init(

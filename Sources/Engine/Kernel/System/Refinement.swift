@@ -1,4 +1,4 @@
-/// A more abstract specification, and a mapping from this specification's states to its states.
+/// A more abstract specification, together with a mapping from concrete states to abstract states.
 ///
 /// (Refinement mappings: Abadi and Lamport, "The Existence of Refinement Mappings", 1991.)
 public struct Refinement {
@@ -41,7 +41,8 @@ extension Refinement {
   /// The predicate by which a search checks the refinement.
   ///
   /// The initial states are known in advance. If one of them does not map to an abstract initial state, the predicate
-  /// reports that, because a search would meet it first. Otherwise the predicate checks only steps.
+  /// reports that violation, because a search reaches initial states before any step. Otherwise the predicate checks
+  /// only steps.
   public func predicate(from initialStates: [[UInt64]], _ layout: Layout) -> PropertyTable.Predicate {
     let packing = Packing(layout)
     // Ignore evaluation errors in the mapping. The search will hit them again, and report their location.

@@ -71,7 +71,8 @@ public struct StepRelation: Sendable {
     }
   }
 
-  /// The parts of the specification that have a branch whose formula was not compared with the compiled code.
+  /// The parts of the specification for which some branch of the derived formula was not validated against the compiled
+  /// code.
   public var unvalidatedParts: [String] = []
   public var actions: [Action]
   /// For each step, the steps that have to be explored together with it in a state in which it is enabled.

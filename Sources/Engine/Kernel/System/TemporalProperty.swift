@@ -6,8 +6,8 @@ public struct TemporalProperty {
   public enum Atom {
     /// A predicate on the state at that position.
     case state((UnsafeRawPointer) -> Bool)
-    /// A predicate on the step that is taken at that position. After a behaviour has stopped, it sees a step that
-    /// changes nothing.
+    /// A predicate on the step that is taken at that position. After a behaviour has stopped, the predicate is
+    /// evaluated on a step that changes nothing.
     case step((_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool)
 
     /// The value of the atom in a state, or nil for a step atom.

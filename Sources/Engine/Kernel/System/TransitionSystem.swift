@@ -13,8 +13,8 @@ public struct TransitionSystem {
   package var released: ReleasedForm?
   /// Whether the semantics of this system's handlers or threads have changed since release aa9174d5.
   package var hasCorrectedHandlers: Bool = false
-  /// Updates which idle handler threads may take a request after a fairness change. Returns whether the choice is now
-  /// unrestricted for some handler.
+  /// Recomputes, after fairness has changed, which idle handler threads may accept a request. Returns whether some
+  /// handler now lets any of its idle threads accept one, rather than only the first.
   package var chooseIdleThreads: ([ActionTable]) -> Bool = { _ in false }
   /// Describes how to interpret the bytes of a state.
   public var layout: Layout
@@ -43,7 +43,7 @@ public struct TransitionSystem {
   public var flawOfSymmetry: () -> String? = { nil }
   /// Whether to use symmetry reduction, which explores only one state of each orbit.
   public var isSymmetric: Bool
-  /// Whether representatives are chosen by colour refinement alone, as in checkpoints written by 8f98dbf.
+  /// Whether orbit representatives are chosen by colour refinement alone, as in checkpoints written by version 8f98dbf.
   package var isRefinedOnly = false
   /// Returns the layout of a parameter's type, and its values if the type is finite.
   package var describeParameter: (Any.Type) -> (layout: Layout, domain: Layout.Domain?)? = { _ in nil }
@@ -225,7 +225,7 @@ public struct ActionTable {
   public var takesMessage: ((UnsafeRawPointer, Int) -> Bool)?
   /// The offset in the state of the `Network` from which the action receives.
   @usableFromInline package var networkOffset: Int?
-  /// The offset of the `Network` over whose messages the action's parameter ranges, with `each:`.
+  /// The offset of the `Network` whose messages are the values of the action's `each:` parameter.
   @usableFromInline package var choiceOffset: Int?
   /// The offset of a `Network`, if the action does nothing but lose one of its messages.
   @usableFromInline package var lossOffset: Int?

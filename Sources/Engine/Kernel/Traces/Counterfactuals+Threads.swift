@@ -1,5 +1,5 @@
-// Explains deadlocks of programs. The engine knows only a thread's program counter. It learns the rest by setting that
-// counter to an invalid line and seeing what changes.
+// Explains deadlocks of programs. All that the engine knows about a thread is its program counter. To find out which
+// steps belong to the thread, it sets that counter to an invalid line and observes what changes.
 extension Counterfactuals {
   /// For each waiting thread, its line and what would let it continue. Daemons and servers come last.
   func waitingThreads() -> [String] {

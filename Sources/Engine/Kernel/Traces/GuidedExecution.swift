@@ -89,7 +89,7 @@ public struct GuidedExecution {
     return conditions
   }
 
-  /// The state with the numbers that a trace shows for its counters.
+  /// The current state, with the counter values that a trace shows instead of the renumbered values that are stored.
   private var shownState: [UInt64] { system.growingStates(path)?.last ?? state }
 
   package typealias Successor = (choice: Path.Choice, state: [UInt64]?, failure: String?)

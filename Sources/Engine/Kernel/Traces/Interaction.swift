@@ -23,7 +23,8 @@ public struct Interaction: Equatable, Sendable {
   public var sent: [Message] = []
   /// The messages that the step takes from a network, or reads there.
   public var received: [Message] = []
-  /// Messages that the step discards unread, because it ends their call, withdraws them, or is a crash or a partition.
+  /// The messages that the step discards unread. This happens when the step ends the call that they belong to,
+  /// withdraws them, or is a crash or a partition.
   package var dropped: [Message] = []
 
   public init() {}

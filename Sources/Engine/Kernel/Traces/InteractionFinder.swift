@@ -186,7 +186,8 @@ package struct InteractionFinder {
   /// The process that takes a step, as far as the arguments reveal it.
   private func process(_ action: ActionTable, _ arguments: [Value]) -> String? {
     if let receiver = message(action, arguments)?.message.receiver { return receiver }
-    // The action only reads the message. Losing a message is not a step of any process.
+    // An action that has a packet as its argument but does not receive it only reads it, and so belongs to the packet's
+    // receiver. Faults are excluded, because losing a message is not a step of any process.
     if action.fault == nil, case .packet(_, let receiver, _)? = arguments.first { return "\(receiver)" }
     return zip(action.parameterTypes, arguments).first { processes.contains("\($0.0)") }.map { "\($0.1)" }
   }

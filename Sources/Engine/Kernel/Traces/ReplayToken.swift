@@ -151,8 +151,8 @@ extension TransitionSystem {
       layout, ownLayout.map { Packing($0) } ?? packing, initialStates.lazy.map { Array($0.prefix(layout.words)) })
   }
 
-  /// Whether a token was made for this system, possibly before the last constants or the last size parameters were
-  /// added to the specification.
+  /// Whether a token was made for this system, or for an earlier version of it that lacked some of the trailing
+  /// constants or size parameters.
   package func accepts(_ token: ReplayToken) -> Bool {
     let sizes = min(storedSizeNames.count, constants.count)
     for kept in (0...sizes).reversed() {

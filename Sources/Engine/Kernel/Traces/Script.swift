@@ -22,7 +22,7 @@ package struct Script {
 }
 
 extension CheckResult.Property {
-  /// Reports the step or check at which a script failed as a violated invariant.
+  /// Creates a violated invariant that represents the step or check at which a script failed.
   package static func violatedClaim(_ name: String, at location: SourceLocation, _ trace: Trace?) -> Self {
     Self(name: name, location: location, kind: .always, verdict: .violated, trace: trace)
   }

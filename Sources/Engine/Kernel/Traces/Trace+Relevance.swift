@@ -89,8 +89,8 @@ extension Counterfactuals {
     }
   }
 
-  /// The current values of all integer parts with the same size as this part. A large number is usually compared with
-  /// one of them.
+  /// The current values of all integer parts with the same size as this part. They are worth trying, because a
+  /// specification usually compares a large number with one of these other integers.
   private func integers(like part: Part) -> [[UInt8]] {
     func isInteger(_ other: Part) -> Bool {
       if case .integer = other.layout.kind { other.layout.size == part.layout.size } else { false }

@@ -1,4 +1,5 @@
-/// The facts that text and diagrams need to show a trace briefly. Fields are paths without indices.
+/// The facts that text reports and diagrams need to show a trace concisely. Each field is identified by its path,
+/// without indices.
 package struct TracePresentation: Equatable, Sendable {
   /// The fields that the text of the initial state leaves out.
   package var irrelevant: [String] = []
@@ -55,8 +56,9 @@ package struct TracePresentation: Equatable, Sendable {
     "WatchedStore": ["changes", "compacted", "staleReads"], "StoreCache": ["phase", "incoming", "incomingRevision"],
   ]
 
-  /// Finds the default arguments of a store's requests, and the fields of long messages that are always empty, zero or
-  /// false across several messages. In a short message such a field is often the point, as with `granted: false`.
+  /// Finds the message fields that a trace can omit. These are the default arguments of a store's requests, and the
+  /// fields of long messages that are always empty, zero or false across several messages. Short messages keep such a
+  /// field, because it is often their main content, as with `granted: false`.
   static func defaults(of messages: [Value]) -> [String] {
     var values: [String: [String]] = [:]
     var inShortMessages: Set<String> = []

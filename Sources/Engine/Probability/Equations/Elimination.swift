@@ -4,9 +4,9 @@
 /// The equation of a state is `x = (constant + Σ weight · x[target]) / (exit + Σ weight)`. Nothing is subtracted, so
 /// the result is accurate however stiff the chain is (Grassmann, Taksar, Heyman 1985).
 ///
-/// By the matrix-tree theorem each `x` is a quotient of two sums of products, with one factor from each equation. So if
-/// all numbers of one equation are off by k roundings, every `x` is off by at most 2k (O'Cinneide 1993). `roundings`
-/// adds that up.
+/// By the matrix-tree theorem, each `x` is a quotient of two sums of products, with one factor from each equation. So
+/// if every number in one equation has an error of k roundings, every `x` has an error of at most 2k roundings
+/// (O'Cinneide 1993). `roundings` accumulates these error bounds.
 struct Elimination<Number: Weight> {
   struct Equation {
     /// The equation's terms, sorted by target. Each target occurs once, and the state itself does not occur.
@@ -25,8 +25,8 @@ struct Elimination<Number: Weight> {
   private var order: [Int32] = []
   private(set) var roundings = 0
 
-  /// Removes all states but one. A state with few neighbours goes first, since it makes few new entries (Markowitz
-  /// 1957).
+  /// Eliminates all states but one. States with few neighbours are eliminated first, since that creates few new entries
+  /// (Markowitz 1957).
   ///
   /// - Parameter last: The state to keep, or nil for any state.
   /// - Precondition: Every state leads to the last, or to an exit.

@@ -1,7 +1,8 @@
 /// The values of a path problem as fractions.
 struct ExactSolution {
   private let lumping: Lumping?
-  /// The value of each class of states, or of each state if the classes were too expensive to find.
+  /// The value of each class of equivalent states, or of each state if lumping the states into classes was too
+  /// expensive.
   private var values: [Rational]
   /// A best choice for each state, or -1 if the state is not reachable from the start.
   private(set) var policy: [Int32]

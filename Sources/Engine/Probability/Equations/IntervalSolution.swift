@@ -114,15 +114,16 @@ struct IntervalSolution {
       found = (values.map(\.lower), values.map { max($0.upper, Rounding.tiny) }, policy)
     } iterating: { budget throws(Budget.Spent) in
       let upper = try iteration.upper(&budget)
-      // End components only remain when a sum is minimised, and the scheduler must not stay in them.
+      // The block can still contain end components only if a sum is being minimised. In that case, repair the policy so
+      // that the scheduler does not stay in one forever.
       let mayStay = !block.isChain && optimum == .least && ceiling == .infinity
       found = (iteration.lower, upper, mayStay ? block.repaired(iteration.policy) : iteration.policy)
     }
     return found ?? (iteration.lower, iteration.lower.map { _ in .infinity }, block.repaired(iteration.policy))
   }
 
-  /// Solves a block by elimination. A block with choices uses fractions, because choices that floating point cannot
-  /// tell apart may differ greatly in a stiff component.
+  /// Solves a block by elimination. A block with choices is solved with exact fractions, because in a stiff component,
+  /// two choices that look equal in floating point may lead to very different values.
   private func eliminate(
     _ block: Block<Double>, _ constants: [Double], _ policy: inout [Int], _ budget: inout Budget
   ) throws(Budget.Spent) -> [Enclosure] {
