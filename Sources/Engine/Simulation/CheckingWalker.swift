@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Makes random walks, one after another, and checks the states and steps that they meet.
+/// Runs random walks, one after another, and checks the states and steps along the way.
 ///
 /// In each state, all successors are generated as in the exhaustive search, and checked against the step properties,
 /// the invariants and the state constraint. Only then does the walk move to a random successor within the constraint.
@@ -134,7 +134,8 @@ struct CheckingWalker {
     if workerState.pointee.isRestart { workerState.pointee.statistics.restarts += 1 }
   }
 
-  /// - Returns: The reason why the walk ended, or why it first got stuck. Nil if it has a finding or was abandoned.
+  /// - Returns: The reason why the walk ended, or why it first got stuck. Nil if the walk found a violation or an
+  ///   error, or was abandoned.
   private func run(_ number: Int, _ isOver: () -> Bool) -> WritableKeyPath<SimulationResult.Endings, Int>? {
     var random = RandomSource(seed: options.seed, walk: number)
     let prefix = guide?.prefix(ofWalk: number, &random)

@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Estimates the quantities of a system from runs with random draws.
+/// Estimates a system's quantities, such as probabilities and means, by simulating random runs.
 ///
 /// Each quantity has its own runs, and each run has its own random generator. So an estimate depends only on the seed
 /// and on the number of runs.

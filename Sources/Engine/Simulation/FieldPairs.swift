@@ -111,7 +111,8 @@ struct FieldPairs {
         hash = mix(hash, UInt64(byte))
       }
 
-      // Without another mix, the hashes of small numbers are almost linear, and 1 + 3 could equal 2 + 2.
+      // Mix once more before summing. Otherwise the hashes of small numbers are almost linear, and entries with the
+      // values 1 and 3 could give the same sum as entries with the values 2 and 2.
       hash = mix(hash, 0)
       entryHashes[field.firstEntry + key] = hash
       sum &+= hash

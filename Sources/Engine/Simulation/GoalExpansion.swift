@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// Expands single states, and notices when a state or step reaches the goal of an execution.
+/// Expands one state at a time, and detects whether the state or one of its steps reaches the goal. The goal is the
+/// violation or error that an execution ends in (`ExecutionGoal`).
 final class GoalExpansion {
   enum Outcome {
     /// The goal is reached by this step, or by the state itself if the step is nil.
@@ -107,7 +108,8 @@ final class GoalExpansion {
     choices.firstIndex(of: choice).map { state($0) }
   }
 
-  /// The successor under the instance of an action that has these arguments here.
+  /// The step that takes `action` with the given arguments in `state`, and its successor. Nil if the last expansion
+  /// found no such step.
   func successor(of state: [UInt64], action: Int, arguments: [Value]) -> (choice: Path.Choice, state: [UInt64])? {
     for (index, choice) in choices.enumerated() where choice.action == action {
       if system.actions[action].arguments(state, choice.ordinal) == arguments { return (choice, self.state(index)) }

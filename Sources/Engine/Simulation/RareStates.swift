@@ -18,12 +18,12 @@ final class RareStates {
     /// A batch records no further paths once they have this many steps in total.
     private static let maxSteps: Int = 4096
 
-    /// The index of a known value, once for each time that it was seen.
+    /// The indices of the known values that were seen, with one entry per sighting.
     fileprivate var seen: [Int32] = []
     /// The values that are new, or that were reached in fewer steps than before.
     fileprivate var discoveries: [(pair: Int, value: UInt64, path: Int)] = []
     fileprivate var paths: [Path] = []
-    /// The fewest steps for each value in `discoveries`.
+    /// For each value in `discoveries`, the smallest number of steps in which it was reached.
     fileprivate var depths: [UInt64: Int] = [:]
     fileprivate var steps: Int = 0
 

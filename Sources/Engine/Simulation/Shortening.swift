@@ -28,13 +28,13 @@ final class Shortening {
     packing = system.packing
   }
 
-  /// A step of the run. Its arguments identify it in states where it has another ordinal.
+  /// A step of the run. Its ordinal can differ from one state to another, so the arguments are kept to identify it.
   private struct Step {
     var choice: Path.Choice
     var arguments: [Value]
   }
 
-  /// The states up to the one whose expansion reaches the goal, and the steps between them.
+  /// A sequence of states and the steps between them. The last state, or a step from it, reaches the goal.
   private struct Run {
     var initial: Int
     var states: [[UInt64]]

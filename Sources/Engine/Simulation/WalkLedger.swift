@@ -72,7 +72,7 @@ final class WalkLedger: @unchecked Sendable {
     return (batch, first..<min(first + Self.batchSize, limit))
   }
 
-  /// Whether an earlier batch has a finding already.
+  /// Whether an earlier batch has already found a violation or an error.
   func isObsolete(_ batch: Int) -> Bool { firstFinding.load(ordering: .relaxed) < batch }
 
   func add(_ result: Batch, as batch: Int) {
@@ -89,7 +89,7 @@ final class WalkLedger: @unchecked Sendable {
   /// The result of all walks. It is read after the threads have ended.
   var outcome: (statistics: WalkStatistics, finding: WalkFinding?) {
     contents.withLock { contents in
-      // Batches are still waiting only if an earlier batch is missing because time ran out.
+      // If time ran out, a batch may be missing, and later batches may still be waiting for it. Add those now.
       for (_, batch) in contents.waiting.sorted(by: { $0.key < $1.key }) where contents.finding == nil {
         contents.add(batch)
       }

@@ -113,7 +113,8 @@ final class DeepSample {
     return found
   }
 
-  /// The successors within the state constraint. There are none after an evaluation error, or when time has run out.
+  /// The successors within the state constraint. The result is empty after an evaluation error, or when time has run
+  /// out.
   private func successors(of state: [UInt64]) -> [[UInt64]] {
     guard !isOver() else { return [] }
 

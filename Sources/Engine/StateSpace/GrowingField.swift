@@ -34,7 +34,8 @@ struct GrowingField {
     return 3 + (counts.filter { $0 < Self.longCount }.max() ?? 0)
   }
 
-  /// Follows the largest part of a value, and returns the condition for the value that `expression` names.
+  /// Descends into the largest part of a value, and returns a Swift condition that limits the length of the collection
+  /// found there. `expression` is the Swift source that refers to the value.
   private mutating func descend(into layout: Layout, at address: UnsafeRawPointer, expression: String, level: Int)
     -> String?
   {

@@ -3,9 +3,10 @@ import DistCheckKernel
 
 /// Counts the messages that a step sends, by comparing the networks of the state before and after the step.
 ///
-/// A receiving step removes one message, unless the message stays in the network. Allowing for that, the number of
-/// messages sent is the growth of the networks. If the step also discards messages, the number of new messages can be
-/// greater, and is used instead. On a network that only grows, repeating an earlier message does not count as sending.
+/// A receiving step removes one message, unless the message stays in the network. So the number of messages sent is the
+/// growth of the networks, plus one if a message was removed in this way. That sum is too low if the step also discards
+/// messages, so the number of messages that are new in the networks is used if it is greater. On a network that only
+/// grows, repeating an earlier message does not count as sending.
 struct MessageCount {
   private typealias NetworkField = (offset: Int, list: Layout.List)
 

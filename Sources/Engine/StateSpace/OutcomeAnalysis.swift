@@ -185,7 +185,8 @@ extension StateGraph {
     var pairs = 0
     var open = 0
     for step in 0..<numbers.count {
-      // Search backwards from the states in which the step keeps the choice open, without using the step.
+      // Start from the states in which taking this step leaves the outcome undecided, and search backwards along all
+      // other steps.
       let keepsOpen = steps.map { $0.contains { $0.step == step && $0.target != nil } }
       let isGood = backwards.reachable(from: keepsOpen) { backwards.elements[$0].step != step }
       for position in steps.indices where steps[position].contains(where: { $0.step == step }) {

@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// Finds the reductions that suit a model, and that its search does not use yet.
 ///
-/// Whether a reduction combines with the model and the other options is left to `SearchPlan`.
+/// `SearchPlan` decides whether a reduction is compatible with the model and the other options.
 package struct ReductionAdvisor {
   private let system: TransitionSystem
   private let requestedFeatures: RequestedFeatures

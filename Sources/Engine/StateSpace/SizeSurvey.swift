@@ -98,7 +98,8 @@ package final class SizeSurvey {
     }
   }
 
-  /// Hashes the bytes of a state that are inside the field, or else all the other bytes.
+  /// Hashes the bytes of a state that belong to the field if `isInside` is true, and all the other bytes if it is
+  /// false.
   private func hash(_ state: UnsafePointer<UInt64>, _ field: Field, isInside: Bool) -> UInt64 {
     var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
     for word in 0..<states.words { hash = mix(hash, state[word] & (isInside ? field.mask[word] : ~field.mask[word])) }
@@ -153,7 +154,8 @@ package final class SizeSurvey {
     return max(ratio(shallowCount, shallowRests), deep.max() ?? 1, ratio(states.count, allRests))
   }
 
-  /// Whether the field's greatest value or length has risen in each third of the levels, and can still rise.
+  /// Whether the field's greatest value or length has risen in the first, middle and last third of the search levels,
+  /// and is still below its limit.
   private func isGrowing(_ field: Field) -> Bool {
     func magnitude(_ address: UnsafeRawPointer) -> UInt {
       switch field.layout.kind {

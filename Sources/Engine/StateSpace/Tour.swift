@@ -74,8 +74,8 @@ package final class Tour {
     }
   }
 
-  /// Marks a transition as not taken, because a run ended before reaching it. Transitions from states up to `first` are
-  /// not retried, which guarantees that the tour ends.
+  /// Marks a transition as not taken, because a run ended before reaching it. Transitions from states numbered `first`
+  /// or lower are not retried, which guarantees that the tour ends.
   package func giveBack(_ edge: Int, of state: Int) {
     guard state > first, !isLeft[edge] else { return }
     isLeft[edge] = true

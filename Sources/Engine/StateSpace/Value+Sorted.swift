@@ -1,8 +1,8 @@
 import DistCheckKernel
 
 extension Value {
-  /// The value with its fields, keys, links and the elements of its sets in alphabetical order, at any depth. Otherwise
-  /// their order follows from the order of declarations, which means nothing.
+  /// The value with its fields, keys, links and the elements of its sets in alphabetical order, at any depth. Without
+  /// sorting, their order would depend on the order of declarations, which has no effect on behaviour.
   var sorted: Value {
     switch self {
     case .integer, .identity, .boolean, .name: self

@@ -359,7 +359,8 @@ package struct Canonicalizer {
 
   /// Searches the remaining arrangements.
   ///
-  /// - Returns: The level at which to continue: this one, or an earlier one if everything below that is already known.
+  /// - Returns: The level at which to continue: this one, or an earlier one if the rest of the current subtree can only
+  ///   yield images that were already found.
   private func explore(_ state: UnsafePointer<UInt64>, level: Int, _ isFirst: inout Bool) -> Int {
     guard let (kind, range) = signatures.ambiguousClass(level: level, group) else {
       // Sort these kinds again, because `findExchangeable` has overwritten their part of the permutation.

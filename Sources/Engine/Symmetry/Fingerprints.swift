@@ -3,16 +3,16 @@ import DistCheckKernel
 import DistCheckRuntime
 
 /// Sorts identities by bits that can be read directly from a state: the values that maps hold for them, and their
-/// membership in sets. The first 64 of these bits are an identity's fingerprint. With a few processes, that leaves one
-/// order or very few.
+/// membership in sets. The first 64 of these bits are an identity's fingerprint. If there are only a few processes,
+/// sorting by fingerprint leaves just one possible order, or very few.
 struct Fingerprints {
   /// The number of states whose fingerprints can be taken at once.
   static var capacity: Int { SearchThresholds.mostSuccessors }
 
   private let words: Int
   private let width: Int
-  /// The fields that pack a state. `fields` has, for each identity, those that extract its fingerprint from a packed
-  /// state.
+  /// The bit fields that describe how a state is packed. For each identity, `fields` holds the bit fields that extract
+  /// its fingerprint from a packed state.
   private let packing: UnsafeMutableBufferPointer<ce_field>
   private let fields: UnsafeMutableBufferPointer<ce_field>
   private let packed: UnsafeMutablePointer<UInt64>

@@ -100,7 +100,8 @@ struct PermutationTable {
     bytes[Int(lookup.table) &+ Int(source[Int(lookup.place.source)])]
   }
 
-  /// The bits that a lookup flips. Conditions are hard to predict, so there is no branch.
+  /// The bits that a lookup flips. The code is branch-free, because the processor would often mispredict the lookup's
+  /// condition.
   @inline(__always)
   private func change(_ lookup: Lookup, _ source: UnsafePointer<UInt8>) -> UInt8 {
     let condition = lookup.condition

@@ -143,8 +143,8 @@ final class PermutationTables {
     }
 
     private mutating func addList(_ list: SymmetryOperation, _ element: Range<Int>, at field: Move) {
-      // Unused slots must stay zero. Permuting leaves an empty set at zero, but would change identity 0, so elements
-      // with identities need a check of the count.
+      // Unused slots must stay zero. Permuting leaves an empty set at zero, but would change identity 0, so an element
+      // that contains an identity is permuted only if the list's count shows that its slot is in use.
       let needsCount = program[element].contains { $0.code == .identity }
       for slot in 0..<list.count {
         let isUsed = PermutationTable.Condition(

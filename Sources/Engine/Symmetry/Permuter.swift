@@ -71,7 +71,8 @@ struct Permuter {
     return image
   }
 
-  /// Runs one operation for a table whose permutation is in `images`.
+  /// Runs one operation on behalf of the permutation table with the given number. `images` must hold that table's
+  /// permutation.
   func run(_ index: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer, forTable number: Int) {
     assert(index >= 0 && index < programCount)
     let operation = program + index
@@ -306,7 +307,7 @@ extension SymmetryOperation {
   }
 }
 
-/// Loads at most eight bytes as the integer by which the library's containers order them.
+/// Loads an element of at most eight bytes as an integer. The library's containers sort their elements by this integer.
 @inline(__always)
 private func smallWord(_ address: UnsafeRawPointer, _ size: Int) -> UInt64 {
   switch size {

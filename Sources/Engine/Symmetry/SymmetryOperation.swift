@@ -82,7 +82,7 @@ struct SymmetryKeyPart {
   var condition: (offset: Int, mask: UInt8, value: UInt8)?
 }
 
-/// The data of operations that holds references, and so cannot be stored in the flat program.
+/// Side tables for operation data that contains references, and so cannot be stored in the flat program.
 final class SymmetryTables {
   var links: [Layout.Links] = []
   var enumerations: [(enumeration: Layout.Enumeration, size: Int)] = []

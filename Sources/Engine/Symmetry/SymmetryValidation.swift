@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// Finds, before the search, constants and types that rule out a symmetry of some kinds of identities.
+/// Finds constants and types that prevent a kind of identity from being treated as symmetric. It runs before the
+/// search.
 private struct SymmetryValidation {
   let kinds: [Layout.IdentityKind]
 
@@ -74,7 +75,7 @@ extension Layout {
   }
 
   /// Finds a user-defined finite type in which swapping identities can produce an invalid value, and gives an example,
-  /// such as an edge whose ends get into the wrong order. The type may trap on such a value, so call this under
+  /// such as an edge whose endpoints end up in the wrong order. The type may trap on such a value, so call this under
   /// `catchingTraps`.
   ///
   /// - Parameter willAsk: Called with the name of each type before its code runs.

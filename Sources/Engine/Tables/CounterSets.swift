@@ -4,9 +4,9 @@ import DistCheckKernel
 /// Represents the counters in a part's value as a bit set. Each kind of counter has bits for its ranks, followed by
 /// bits for the fresh counters of a step.
 ///
-/// Renumbering reads every counter in a state, so rows hold steps without it. The descent renumbers a successor
-/// afterwards if the union of these sets has a gap. Predicates only compare counters, so the projections of an
-/// unrenumbered step still determine their answers.
+/// Renumbering reads every counter in a state, so the rows of the transition cache store steps without renumbering. A
+/// cache lookup renumbers the successor afterwards if the union of its parts' sets has a gap. Predicates only compare
+/// counters, so the values that a predicate reads before renumbering still determine its result.
 struct CounterSets {
   /// The maximum number of fresh counters of one kind in a step.
   private static let freshCount = 3

@@ -12,7 +12,7 @@ struct RowBuilder {
   /// The maximum number of words for a row's outcomes and their predicate lookups (`ce_question`).
   private static var mostWords: Int { 8 * capacity }
 
-  /// For each projection, how the next outcome changes the key.
+  /// For each projection, the change that the next outcome to be added makes to the projection's key.
   let questions = UnsafeMutablePointer<ce_question>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
   private(set) var isUnfit = false
   private var header = ce_pattern()

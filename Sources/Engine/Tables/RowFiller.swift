@@ -5,10 +5,11 @@ import DistCheckRuntime
 /// Runs the specification whenever a lookup (a *descent* of the decision tree) misses in the transition cache. Each
 /// thread has its own filler.
 ///
-/// A row belongs to an edge and to a value of that edge's dimension. The row knows the dimensions on its path from the
-/// first edge, and runs the instances that the edge lists. An instance that touches nothing else behaves the same in
-/// all states with these values, so it either becomes an outcome of the row or is known to be disabled. Every other
-/// instance is passed to a new edge. The choice of that edge affects only the number of rows.
+/// A row is a node of the tree. It is identified by an edge and by a value of that edge's *dimension* (a part of the
+/// state, or a projection of it). The path from the root to the row fixes the values of some dimensions. To fill the
+/// row, the filler runs the action instances that the edge lists. An instance that touches only these dimensions
+/// behaves the same in all states with these values, so it either becomes an outcome of the row or is known to be
+/// disabled. Every other instance is passed to a new edge. The choice of that edge affects only the number of rows.
 struct RowFiller {
   private enum Task {
     case fill(tag: RowTag)
@@ -231,8 +232,8 @@ struct RowFiller {
     return holds || predicate > 0 ? CE_YES : CE_NO
   }
 
-  /// Records a finding in the successor. Returns false for a step property, because its finding has to name the
-  /// instance in the canonical form of the source state.
+  /// Records that the successor violates an invariant or reaches a goal. Returns false for a step property, because
+  /// that violation must identify the action instance relative to the canonical form of the source state.
   private mutating func noteFinding(_ predicate: Int) -> Bool {
     guard predicate < tables.code.firstStepProperty, let property = tables.code.predicates[predicate].property else {
       return false
@@ -405,7 +406,7 @@ struct RowFiller {
   }
 
   /// Adds an instance's outcome to the row. Unless `numbersAll` is set, a successor outside the constraint is not
-  /// numbered. Otherwise most numbers would be spent on values that occur in no stored state.
+  /// numbered. Numbering those successors would spend most numbers on values that occur in no stored state.
   private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64, _ tables: TransitionTables) -> Bool
   {
     packing.clearUnusedPayloads(tracer.successor)

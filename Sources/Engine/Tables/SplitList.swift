@@ -5,9 +5,10 @@ import DistCheckRuntime
 /// A set or a bag that only grows, and whose elements the transition cache treats as separate variables; see
 /// `tracing.h`.
 ///
-/// The state is followed by one byte for each known element, which counts its occurrences in the list. One more byte
-/// for each owner of elements holds their total. The totals belong to the state constraint's projection. So the
-/// specification's code runs for each step that makes the list longer than ever before, and fails if the list is full.
+/// The state is followed by one byte for each known element, which counts its occurrences in the list. Elements are
+/// grouped by owner (see `Partition`), and one more byte per owner holds the total count of its elements. The totals
+/// are treated as bytes that the state constraint reads. So a step that makes the list longer than ever before misses
+/// the cache and runs the specification's code, which fails if the list is full.
 struct SplitList {
   /// The elements that each list is known to hold in some state, by the list's offset.
   typealias Elements = [Int: Set<UInt64>]

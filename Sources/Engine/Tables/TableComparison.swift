@@ -71,7 +71,7 @@ package final class TableComparison {
     let result = unlessFailing { [self] in
       falseFact(at: source, Array(listed), tallies).map(Result.contradicts) ?? .agrees
     }
-    // Another worker may have made the tables outdated in the meantime.
+    // Another worker may have invalidated the transition cache in the meantime.
     return worker.isReliable ? result ?? .contradicts(.steps) : .postponed
   }
 

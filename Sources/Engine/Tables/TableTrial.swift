@@ -46,7 +46,8 @@ package final class TableTrial {
   package func beginLevel(size: Int, storedStates: Int, work: Int, isTypical: Bool) -> Bool {
     // If many states are already stored at the start, the search was resumed from a checkpoint.
     if levelSize == 0 && storedStates > 32 * thresholds.leastStates { nextAttempt = lateAttempt }
-    // Once the levels shrink, too little of the search is left to pay for converting its states.
+    // Retry only while the levels are growing. Once they shrink, too little of the search is left to recoup the cost of
+    // converting the stored states.
     let isDue = nextAttempt == .zero || plainTimes.count > 1 && plain * work >= nextAttempt && size > levelSize
     levelSize = size
     mark = (clock(), isTypical ? work : .max)
@@ -71,7 +72,8 @@ package final class TableTrial {
     }
   }
 
-  /// Ignores the time since the last mark, because turning the cache off would not recover it.
+  /// Leaves the time since the last measurement out of the trial. That time is a sunk cost, which turning the cache off
+  /// would not recover.
   package func skipTime() { mark.time = clock() }
 
   /// Turns the cache off permanently if converting the states takes more than half of the checkpoint interval. That
@@ -102,8 +104,8 @@ package final class TableTrial {
     guard thresholds.use == .auto, recent > max(grace, spent.time) / 8 else { return false }
     defer { reviewed = spent }
 
-    // Lower the estimated time without the cache for a long search, which speeds up after its first levels and may get
-    // the guard filter.
+    // In a long search, lower the estimate of the time needed without the cache. Such a search speeds up after its
+    // first levels, and may also start to use the guard filter.
     let plain = spent.time > grace * 32 ? plain * 4 / 5 : plain
     let recentPlain = plain * (spent.work - reviewed.work)
     // The first lookups always miss, so ignore them.

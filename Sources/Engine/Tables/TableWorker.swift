@@ -234,8 +234,8 @@ package final class TableWorker {
 
   /// The sources of `descent` that lead to one of the targets, or nil if finding them needs the compiled code.
   ///
-  /// - Parameter areOutside: Whether one of the states may lie outside the constraint. Every step that leaves the
-  ///   constraint then counts.
+  /// - Parameter areOutside: Whether a target may be outside the state constraint. If so, the result also includes
+  ///   every source with a step that leaves the constraint.
   package func sources(leadingTo targets: [ce_numbers], areOutside: Bool) -> Set<Int>? {
     guard begin(isExploring: false), ce_find_successors(descent, false), isReliable else { return nil }
     let successors = descent.pointee.successors!

@@ -4,7 +4,7 @@ import DistCheckRuntime
 
 /// The actions and predicates of a system as code addresses, each with its instrumented copy.
 ///
-/// Counters are not renumbered after these actions, and a step property sees the successor in that form.
+/// These actions do not renumber counters, so step properties are evaluated on the successor before renumbering.
 ///
 /// Calling by address avoids reference counting, so the workers do not slow each other down.
 final class TracedSystem {

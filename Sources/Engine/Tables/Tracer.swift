@@ -133,7 +133,8 @@ struct Tracer {
 
   // MARK: Running
 
-  /// Runs the instances of an action in a range, up to the second one that is enabled.
+  /// Runs a range of an action's instances, and stops at the second enabled one. Only the first enabled instance
+  /// produces a successor.
   mutating func run(_ action: Int, from first: Int, to limit: Int, isTraced: Bool = true) -> Run {
     running = action
     let function = isTraced ? actions[action].expand.instrumented : actions[action].expand.plain

@@ -34,7 +34,7 @@ package final class TransitionTables {
   let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
   /// The atoms of each projection. The projections of the predicates come first.
   private(set) var projections: [Set<Int>]
-  /// A bit for each property that reads so much that its answers are not cached.
+  /// A bit for each property that reads so much of the state that its results are not cached.
   private(set) var directPredicates: UInt64 = 0
   private var directCode: DirectCode
   /// A bit for each part that had only one value when the rows were last cleared. All rows assume that value.

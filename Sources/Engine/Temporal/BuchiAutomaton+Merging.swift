@@ -96,7 +96,8 @@ extension BuchiAutomaton {
     }
   }
 
-  /// Narrows each transition to exclude letters for which a better one can be taken, so that fewer letters admit both.
+  /// Narrows each transition to exclude the letters on which a better transition can be taken, so that the two overlap
+  /// less.
   ///
   /// "Better" is a strict order, with ties broken by index, so the best transitions for each letter remain.
   mutating func separateTransitions(_ simulation: SimulationRelation) {

@@ -3,8 +3,8 @@ extension BuchiAutomaton {
   /// The part of a run before that is ignored, so the result accepts every word that this automaton accepts, and
   /// possibly more.
   ///
-  /// A full search pairs the omitted states with every system state that they pass through. If the smaller automaton
-  /// accepts nothing, the search can skip those pairs.
+  /// A search with the whole automaton also pairs the omitted automaton states with every system state that a run
+  /// visits while in them. If the smaller automaton accepts nothing, the search can skip those pairs.
   ///
   /// An accepting run sees each mark infinitely often. So it is enough to enter where a transition with the rarest mark
   /// can be taken, because every accepting cycle of a product has such a node.

@@ -48,10 +48,12 @@ struct Cube: Hashable {
 
   /// Whether every letter that satisfies this cube satisfies one of the others.
   ///
-  /// The test splits into cases. An atom that the others use with only one sign needs no split, because the opposite
-  /// sign is the harder case. Brayton et al., "Logic minimization algorithms for VLSI synthesis", 1984.
+  /// The test splits into cases. An atom that occurs in the other cubes only positively, or only negatively, needs no
+  /// split. It is enough to test the opposite value, which is the harder one to cover. Brayton et al., "Logic
+  /// minimization algorithms for VLSI synthesis", 1984.
   ///
-  /// - Complexity: Exponential in the atoms that the others have with both signs, at worst.
+  /// - Complexity: At worst, exponential in the number of atoms that occur both positively and negatively in the other
+  ///   cubes.
   func isCovered(by cubes: [Cube]) -> Bool {
     var open = Cube.all
     var relevant: [Cube] = []

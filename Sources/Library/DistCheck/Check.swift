@@ -40,8 +40,8 @@ public func check(_ model: Model, bounds: Bounds = Bounds()) throws(Specificatio
 }
 
 extension CheckResult {
-  /// The result, marked as inconclusive if the model expects something of a probability or a mean. Only the `distcheck`
-  /// command can compute those.
+  /// The result, marked as inconclusive if it would otherwise hold but the model makes a claim about a probability or a
+  /// mean. Only the `distcheck` command can compute those values.
   var withOpenClaims: CheckResult {
     var result = self
     if holds && questions.contains(where: { !$0.claims.isEmpty }) { result.verdict = .inconclusive }

@@ -12,8 +12,8 @@ public typealias SimulationStrategy = DistCheckKernel.SimulationStrategy
 
 /// Runs random walks through a specification, and returns the violations that it finds. Finding none proves nothing.
 ///
-/// Use it in tests of models that are too large to be explored. Give it a number of walks or a time; otherwise it ends
-/// only when it finds something.
+/// Use it in tests of models that are too large to be explored. Set a number of walks or a time limit; otherwise it
+/// ends only when it finds something.
 @inlinable @inline(__always)
 public func simulate<S: ValueSpecification>(
   _ specification: S, _ options: SimulationOptions

@@ -46,7 +46,8 @@ final class SourceSieve: WorkerFeature {
     }
   }
 
-  /// Adds the block's skipped instances to the counters, and returns their number. The other instances must be done.
+  /// Adds the block's skipped instances to the counters, and returns their number. The block's other instances must
+  /// already have run.
   func countSkips() -> Int {
     guard let sieved, workerState.pointee.sourceCount > 0 else { return 0 }
     let count = sieved.pointee.countSkips(among: workerState.pointee.sourceCount, in: workerState.pointee.coverage)

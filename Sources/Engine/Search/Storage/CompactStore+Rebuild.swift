@@ -46,7 +46,8 @@ extension CompactStore: AdaptableStore {
     let shape = TreeShape(width: width, bits: bits, sample: sample, work.pool)
     let nodesBefore = sample.nodeCount(bits: bits, splitPoints: shapeSplitPoints)
     let nodesAfter = sample.nodeCount(bits: bits, splitPoints: shape.splitPoints)
-    // If there are few nodes already, a conversion is not worth its time.
+    // Estimate the number of nodes after the conversion. If the current trees already have few nodes, the saving is too
+    // small to be worth the time.
     let expected = Int(Double(nodes.count) * Double(nodesAfter) / Double(max(1, nodesBefore)))
     let bytes = TreeCost.bytes(states: states, nodes: nodes.count)
     let expectedBytes = TreeCost.bytes(states: states, nodes: expected)

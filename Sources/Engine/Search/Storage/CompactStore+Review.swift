@@ -1,8 +1,9 @@
 import DistCheckKernel
 
-/// Estimates the memory that states take as trees and uncompressed, averaged over one growth cycle of the table.
+/// Estimates the memory that states need in tree form and in uncompressed form, averaged over one growth cycle of the
+/// table.
 enum TreeCost {
-  /// The bytes for the nodes, and for eight-byte entries in a table that is between three and four fifths full.
+  /// The bytes for the nodes, and for eight-byte entries in a table that is 60% to 80% full.
   static func bytes(states: Int, nodes: Int) -> Int { states * 12 + nodes * 20 }
   /// The bytes for the states, and for the entries of a table that is between half and three quarters full.
   static func uncompressedBytes(states: Int, width: Int) -> Int { states * (13 + 8 * width) }

@@ -1,7 +1,8 @@
 import DistCheckRuntime
 
 extension CompactStore: SpillableStore {
-  /// Marks the states in the table that seemed new at the depth `label`, but are on disk from an earlier depth.
+  /// Marks the states in the table that seemed new at the depth `label`, but were found at an earlier depth and are
+  /// already on disk.
   ///
   /// - Returns: The number of marked states.
   func markDuplicates(_ spill: Spill, label: UInt64, _ work: StoreWork) throws(FileError) -> Int {

@@ -148,7 +148,7 @@ struct CompactStore: NumberedStore, RestorableStore {
 
     let larger = try KeyTable(size, thresholds)
     shared.pointee.table = larger
-    // Moved entries are cleared, so that no state is in both tables if the growth is given up.
+    // Clear the moved entries, so that no state is in both tables if resizing is interrupted.
     let isDone = work.pool.forEachRange(of: old.count, by: stripe) { worker, range in
       larger.enter(range, of: old)
       old.clear(range)

@@ -3,9 +3,9 @@ import DistCheckRuntime
 
 /// An index of the expanded states, for finding one that covers a given state; see `Covering`.
 ///
-/// A state is split into its *options*, which are its late requests and unused faults, and its *core*, which is
-/// everything else. Only a state of an earlier level counts as covering. So the result does not depend on the order in
-/// which threads expand a level.
+/// A state is split into its *options* and its *core*. The options are its unused faults and its late requests (those
+/// whose caller no longer waits for the reply). The core is everything else. Only a state of an earlier level counts as
+/// covering. So the result does not depend on the order in which threads expand a level.
 final class CoverIndex {
   /// A state, split for the index.
   struct Key {
@@ -38,8 +38,8 @@ final class CoverIndex {
   private static let shardCount: Int = 64
 
   let covering: Covering
-  /// The number of words per option. An option is a two-byte list or fault counter index, followed by a request's
-  /// bytes.
+  /// The number of words per option. An option starts with two bytes that identify a list or a fault counter. The bytes
+  /// of a request follow.
   let optionWords: Int
   private let coreWords: Int
   private let mostWordsPerShard: Int

@@ -118,7 +118,7 @@ struct DepthStore: StateStore {
   var count: Int { shared.pointee.count }
   /// The number of states that have been expanded at least once.
   var expandedCount: Int { shared.pointee.expandedCount }
-  /// The number of states that no path shorter than the bound has reached. Their successors are unknown.
+  /// The number of states that have been reached only at the depth bound. Their successors are unknown.
   var cutOffCount: Int { shared.pointee.countAtBound }
   /// Whether a state was refused because the store had reached its limit.
   var isFull: Bool { shared.pointee.isFull }

@@ -36,7 +36,7 @@ final class FrontierArena {
   /// The total size of the chunks that are in use.
   var byteCount: Int { chunks.withLock { ($0.used - $0.free.count) * chunkBytes } }
 
-  /// How many entries fit in the chunks that were ever handed out.
+  /// The total capacity, in entries, of all chunks handed out so far, including those that have since been freed.
   var entryLimit: Int { chunks.withLock { $0.used * entriesPerChunk } }
 
   /// Returns a chunk for a worker, or nil if the reservation is used up.

@@ -69,8 +69,8 @@ struct KeptLevels: RandomAccessCollection, MutableCollection {
 }
 
 extension Array {
-  /// Finds the index of the last element that satisfies a condition, by binary search. Those elements must come first,
-  /// and there must be at least one.
+  /// Finds the index of the last element that satisfies a condition, by binary search. The elements that satisfy the
+  /// condition must come before all others, and there must be at least one of them.
   func lastIndex(ofPrefix belongs: (Element) -> Bool) -> Int {
     (1..<Swift.max(1, count)).bisect { !belongs(self[$0]) } - 1
   }

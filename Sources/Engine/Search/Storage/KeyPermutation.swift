@@ -2,8 +2,9 @@ internal import CDistCheckEngine
 
 /// An invertible hash function for keys: a permutation of the integers that have `bits` bits.
 ///
-/// Twice, it folds the upper half into the lower one and multiplies by an odd number. Folding is its own inverse, and
-/// odd numbers have inverses modulo a power of two. The factors are those of MurmurHash3's finalizer (Appleby, 2011).
+/// The hash has two rounds. Each round folds the upper half of the bits into the lower half, and multiplies by an odd
+/// number. Folding is its own inverse, and odd numbers have inverses modulo a power of two. The factors are those of
+/// MurmurHash3's finalizer (Appleby, 2011).
 struct KeyPermutation {
   let bits: UInt64
   /// The greatest key, and the greatest hash.

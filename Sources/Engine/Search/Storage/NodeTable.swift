@@ -222,7 +222,7 @@ struct NodeTable {
     @inline(__always)
     func prefetchSlot(_ value: UInt64) { ce_prefetch(slots + slot(hash: hash(value), of: slotCount)) }
 
-    /// Prefetches the first candidate that a lookup of this value would compare it with.
+    /// Prefetches the first stored value that a lookup of `value` would examine.
     @inline(__always)
     func prefetchCandidate(_ value: UInt64) {
       let entry = ce_load32(slots + slot(hash: hash(value), of: slotCount))

@@ -183,8 +183,8 @@ struct QuotientSlots {
 
   /// Inserts the entries from a range of slots of another table.
   func enter(_ slots: Range<Int>, of other: QuotientSlots) {
-    // Takes 64 lines at a time, and moves the first slot of each line, then the second, and so on. Neighbouring slots
-    // would go to the same line, and each insertion would wait for the previous one.
+    // Process 64 cache lines at a time: move the first slot of each line, then the second, and so on. In plain slot
+    // order, consecutive entries would go to the same line, and each insertion would wait for the previous one.
     let span = 64 * Self.lineSlots
     for begin in stride(from: slots.lowerBound, to: slots.upperBound, by: span) {
       let end = min(begin + span, slots.upperBound)

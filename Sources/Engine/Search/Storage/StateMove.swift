@@ -114,7 +114,7 @@ private struct StateCopy {
     }
   }
 
-  /// Copies the states whose depths are in the table.
+  /// Copies the states in the source's table whose depth labels are in `labels`.
   ///
   /// - Parameter level: The depth at which some states have been copied already.
   func table(labels: Range<Int>, checking level: Int) -> Bool {

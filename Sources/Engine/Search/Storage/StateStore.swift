@@ -76,8 +76,8 @@ protocol StateProbe {
   /// Computes the keys of packed states, by which they are looked up.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>)
 
-  /// Optionally computes the keys that `encode` could not give to new states, to save `insert` the work. The caller
-  /// must have claimed room.
+  /// Computes the keys of new states for which `encode` produced no key. This is optional, and only saves `insert` some
+  /// work. The caller must have claimed room.
   func completeKeys(of newCount: Int, in block: SuccessorBlock, _ encoding: EncodingBlock)
 
   /// Fetches the slot where a key will be looked for. Called for a whole block before it is probed, so that the

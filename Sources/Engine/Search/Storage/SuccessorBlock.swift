@@ -18,7 +18,8 @@ struct SuccessorBlock {
   let packedSources: UnsafeMutablePointer<UInt64>
   let memos: UnsafeMutablePointer<UInt32>
   let successorCounts: UnsafeMutablePointer<Int>
-  /// In a reduced search: whether enough steps of a source were taken, and whether one led to the next level.
+  /// For each source state in a reduced search, whether it needs no further successors, and whether one of its steps
+  /// has led to the next level.
   let isSettled: UnsafeMutablePointer<Bool>
   let reachesNextLevel: UnsafeMutablePointer<Bool>
   /// The unpacked successors.
@@ -101,7 +102,8 @@ struct SuccessorBlock {
     return run == runCount && end == count && count <= capacity
   }
 
-  /// Fills `runOf`. Runs are short, so a loop over each run would mostly end in a mispredicted branch.
+  /// Fills `runOf`. It uses a running sum instead of an inner loop for each run, because runs are short and the exit
+  /// from such a loop would usually be mispredicted.
   @inline(__always)
   func noteRuns(_ runCount: Int, successors count: Int) {
     runOf.update(repeating: 0, count: count)

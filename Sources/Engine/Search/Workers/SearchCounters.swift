@@ -16,7 +16,7 @@ struct SearchCounters {
   @inline(__always)
   static func excludesMany(_ excluded: Int, of generated: Int) -> Bool { excluded &* 4 > generated }
 
-  /// Adds the counts and stopping facts of `other`. Leaves `elapsed` and `isAcyclicSoFar` unchanged.
+  /// Adds the counts and the `StoppingFacts` of `other`. Leaves `elapsed` and `isAcyclicSoFar` unchanged.
   mutating func add(_ other: SearchCounters) {
     storedStates += other.storedStates
     exploredStates += other.exploredStates

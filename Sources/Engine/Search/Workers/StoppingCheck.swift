@@ -3,8 +3,9 @@ import DistCheckRuntime
 
 /// Gathers the `StoppingFacts` of one worker's states.
 ///
-/// The search already evaluates `mayStop` where no step is enabled. This check also evaluates it in other states, until
-/// it first returns false, and in every state that no step seems to change.
+/// The search already evaluates `mayStop` where no step is enabled. This check also evaluates `mayStop` in the other
+/// states, until it first returns false. After that, the check evaluates it only in states that no step seems to
+/// change.
 struct StoppingCheck: WorkerFeature {
   let workspace: WorkerBlock
   /// The actions before a view or another abstraction has changed their successors.
@@ -81,8 +82,8 @@ struct StoppingCheck: WorkerFeature {
     workerState.pointee.stopping.add(StoppingFacts(isRestricted: true, stall: stall))
   }
 
-  /// Retakes the steps of a state as the specification wrote them. If none changes the state, returns the first enabled
-  /// action.
+  /// Reruns the specification's original actions in a state, and returns the first enabled action if no step changes
+  /// the state.
   ///
   /// Symmetry, views and counter renumbering can all make a changed state look unchanged, so the stored forms are not
   /// enough. As in the deadlock check, a crash does not count as progress.

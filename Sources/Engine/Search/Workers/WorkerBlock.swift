@@ -94,7 +94,8 @@ final class WorkerBlock {
       Path.Choice(action: workerState.pointee.action, ordinal: ordinal), parent(ofSource: workerState.pointee.source))
   }
 
-  /// The index of a source state's entry in the transition log. Lossy stores put it in the source's memo.
+  /// The index of a source state's entry in the transition log. Lossy stores keep this index in the values that the
+  /// block caches for the source state (`block.memos`).
   func logEntry(ofSource source: Int) -> UInt64 {
     if source < 0 { return LogEntry.origin }
     let memo = block.memos + source &* memoWidth

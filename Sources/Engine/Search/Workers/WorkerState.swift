@@ -45,7 +45,7 @@ struct WorkerState {
   var action = 0
   var source = 0
   var ordinal = 0
-  /// The number of instances of the current action that the current source state has taken so far.
+  /// The number of successors that the current action has produced so far from the current source state.
   var taken = 0
   /// The number of successors and of runs gathered so far.
   var count = 0
@@ -58,7 +58,8 @@ struct WorkerState {
   var knowsExcluded = false
   /// Whether the store must grow before this worker can continue.
   var wantsRoom = false
-  /// Whether successors were dropped because the search reached a bound or was stopped. They would not be found again.
+  /// Whether successors were dropped because the search reached a bound or was stopped. A search resumed from a
+  /// checkpoint would miss those successors.
   var hasOmitted = false
   /// The name of the part of the specification whose evaluation had not ended when the search was stopped.
   var unfinished: String?

@@ -1,11 +1,12 @@
 import DistCheckLogs
 import DistCheckMappings
 
-/// Runs a ``RecordedObject`` for the search of `distcheck history`, which knows operations and states only as numbers.
+/// Runs a ``RecordedObject`` on behalf of the `distcheck history` search, which refers to operations and states only by
+/// number.
 ///
 /// A nondeterministic object may be in several states after one sequence of operations. One number represents that
-/// whole set, so the search needs no extra choice (the subset construction). Even numbers are single objects, and odd
-/// numbers are sets.
+/// whole set, so the search does not have to branch on the object's state (the subset construction). Even numbers stand
+/// for single objects, and odd numbers for sets.
 @_documentation(visibility: internal)
 public final class ObjectHost<Object: RecordedObject> {
   /// The operations are kept in three parallel arrays, because a step would otherwise copy a whole tuple to read each

@@ -49,7 +49,8 @@ public protocol RecordedObject: Hashable {
   static func isReadOnly(_ operation: Operation) -> Bool
 }
 
-// Without this, a type that conforms to both protocols would have two defaults.
+// Without this extension, a type that conforms to both protocols would inherit two conflicting default implementations
+// of `otherOutcomes(of:)`.
 extension RecordedObject where Self: SequentialObject {
   @inlinable public func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)] { [] }
 }

@@ -6,7 +6,8 @@ import DistCheckSearch
 import DistCheckSystem
 import Synchronization
 
-/// The connection to the command. The request comes from standard input, and events go to the former standard output.
+/// The connection to the `distcheck` command. The request comes from standard input, and events go to the process's
+/// original standard output.
 final class EventChannel: Sendable {
   let request: Request
   private let output: Int32

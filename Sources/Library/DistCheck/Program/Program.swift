@@ -66,8 +66,8 @@ struct Program {
   /// The names of a model's sizes, or nil if the command has not found the declaration of the model's type.
   func sizeNames(of model: Model) -> [String]? { entries.first { $0.owns(model) }?.sizeNames }
 
-  /// The size parameters of a model. Replay tokens and checkpoints store only as many of them as the specification
-  /// whose `models` lists this model has.
+  /// The size parameters of a model. `entry` is the specification whose `models` lists the model. The result has at
+  /// most as many parameters as that specification, because replay tokens and checkpoints store only that many.
   func sizes(of model: Model, listedBy entry: SpecificationProgram.Entry) -> [(String, Int)] {
     Array(zip(sizeNames(of: model) ?? entry.sizeNames, model.sizes.prefix(entry.sizeNames.count)))
   }

@@ -53,7 +53,7 @@ public enum SpecificationProgram {
     }
   }
 
-  /// The mapping of a log, compiled with the specification.
+  /// A log mapping that was compiled together with the specification.
   public struct LogEntry {
     var name: String
     var sizeNames: [String]

@@ -39,8 +39,8 @@ struct Target {
     self.entry = entry
     if entry.resize != nil { try entry.requireOwn(declared) }
 
-    // `--faults` and `--from` change the model, so the expected values of its quantities no longer apply. (Overriding a
-    // constant or a size removes them elsewhere, and mutation testing must keep them.)
+    // `--faults` and `--from` change the model, so the expected values of its quantities no longer apply. (Other code
+    // removes the expected values when a constant or a size is overridden. Mutation testing must keep them.)
     let given = subject.faults != nil || subject.start != nil ? declared.withoutClaims() : declared
 
     // Sizes arrive as constants only for a model that cannot be resized. Ignore those that match its current sizes.

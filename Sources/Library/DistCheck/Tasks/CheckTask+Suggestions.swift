@@ -3,7 +3,8 @@ import DistCheckLanguage
 import DistCheckSearch
 
 extension CheckTask {
-  /// The options that would give the search fewer states. The command adds a smaller size, which needs another build.
+  /// Suggests options that would reduce the number of states. The `distcheck` command adds the suggestion of a smaller
+  /// size parameter, since that needs another build.
   func suggestions(for checker: Checker) -> [Suggestion] {
     checker.suggestions + [tighterBound(in: checker.system)].compactMap(\.self)
   }

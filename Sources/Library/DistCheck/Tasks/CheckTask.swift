@@ -19,7 +19,8 @@ struct CheckTask: ModelTask {
 
   init(_ given: Target, _ request: Request.Check, in world: Communicator?) throws(Event.Failure) {
     var request = request
-    // Two versions of a specification are compared step by step, which needs an ordinary search.
+    // Do not switch to the `.anyMessages()` search if `sumsSteps` is set. That option compares two versions of a
+    // specification step by step, which needs an ordinary search.
     if given.model.hasAnyMessages && given.model.script == nil && !request.options.sumsSteps {
       ignoredOptions = request.switchToAnyMessages(isDistributed: world != nil)
     }
@@ -144,7 +145,7 @@ struct CheckTask: ModelTask {
     return checker
   }
 
-  /// Makes the folders of a search, and starts its clock.
+  /// Creates the search's spill and checkpoint folders, and starts the clock for its time limit.
   ///
   /// - Parameter sharesTime: Whether two thirds of the time are kept for writing a Markov model and for solving it.
   private func begin(_ checker: inout Checker, sharesTime: Bool) throws(Event.Failure) {

@@ -19,7 +19,7 @@ struct DriveTask: ModelTask {
       system.initialStates = states.map { system.canonical($0) }
     }
 
-    // A program with a mapping is compiled without models.
+    // If this program was compiled with a log mapping, it contains no other models to use.
     let others =
       target.program.logEntry != nil
       ? [] : try target.program.models().filter { $0.entry.name == target.entry.name }.map(\.model)

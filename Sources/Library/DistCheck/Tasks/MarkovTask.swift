@@ -11,7 +11,8 @@ struct MarkovTask: ModelTask {
   let system: TransitionSystem
   let request: Request.Check
 
-  /// Writes the Markov model of a system to a file. If the specification fails meanwhile, that becomes the result.
+  /// Writes the Markov model of a system to a file. If an evaluation error occurs along the way, it is recorded in
+  /// `result`.
   ///
   /// - Returns: A summary of the Markov model, or nil if no file was written.
   func writeMarkovModel(to path: String, _ result: inout CheckResult) throws(Event.Failure) -> MarkovSummary? {
@@ -37,7 +38,7 @@ struct MarkovTask: ModelTask {
 
   /// Writes the Markov model before the search, if exploring it may make the search unnecessary.
   ///
-  /// - Returns: Nil if no file was written. If `result` is nil, the search is still needed.
+  /// - Returns: Nil if no file was written. If the returned `result` is nil, the ordinary search still has to run.
   func writeMarkovModelFirst(to path: String, _ plan: SearchPlan) throws(Event.Failure) -> (
     markov: MarkovSummary, result: CheckResult?
   )? {

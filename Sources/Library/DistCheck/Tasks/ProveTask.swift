@@ -48,7 +48,8 @@ struct ProveTask: ModelTask {
     }
 
     let system = try chosen(whole)
-    // Assumptions about constants need no proof, since lowering refuses a model in which one is false.
+    // Assumptions about constants need no proof, because the translation into formulas rejects a model in which an
+    // assumption is false.
     if !system.assumptions.isEmpty, !system.properties.contains(where: \.isProvable) {
       var report = ProofReport(
         specification: specification, model: model.name, properties: [], idleActions: [], steps: 0, questions: 0,

@@ -58,7 +58,8 @@ extension Quantity {
       return notes.append("estimating a mean needs at least 30 runs, and all of them must finish")
     }
 
-    // The start and end of a long run bias its mean slightly, and more runs cannot make up for that.
+    // The start and end of a long run bias its mean slightly, and more runs cannot remove that bias. So cap the number
+    // of runs that count towards narrowing the confidence interval.
     let weight = question.kind == .longRun ? max(30, depth / 10) : .max
     let (lower, upper) = Statistics.interval(ofMean: samples.map(\.value), countingAtMost: weight)
     let isPositive = samples.allSatisfy { $0.value >= 0 } && (unknown == 0 || !question.mayBeNegative)

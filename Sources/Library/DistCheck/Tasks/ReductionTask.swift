@@ -88,8 +88,8 @@ extension StepRelation {
       let end = number + 1 < actions.count ? actions[number + 1].first : count
       for step in actions[number].first..<end {
         faults.insert(step)
-        // Whether a timeout is a fault depends on messages that its code does not read. So any step may enable or
-        // disable it.
+        // Whether a timeout counts as a fault depends on messages that the timeout's own code does not read. So assume
+        // that any step can enable or disable the timeout.
         guard action.isFaulty != nil, action.fault != .duplication else { continue }
         result.enablers[step] = Steps(of: count, all: true)
         result.conflicts[step] = result.enablers[step]
