@@ -43,7 +43,7 @@ final class PartNumbers {
   /// bits.
   let halves = UnsafeMutablePointer<(ce_numbers, ce_numbers)>.filled(with: (ce_numbers(), ce_numbers()))
   let directBits: Int
-  /// Whether a value could not be numbered.
+  /// Whether there was no room left to give a new value a number.
   let isExhausted = Atomic(false)
   /// A bit for each projection whose keys have run out of bits, and are therefore no longer valid.
   let wideProjections = Atomic<UInt64>(0)

@@ -8,7 +8,7 @@ import DistCheckRuntime
 package final class StateSet {
   @usableFromInline package let words: Int
   @usableFromInline let keyWords: Int
-  // Exclusivity checks are off, because Swift would otherwise make one at run time for each access from another module.
+  // Exclusivity checking is off, because Swift would otherwise check each access from another module at run time.
   @usableFromInline @exclusivity(unchecked) package private(set) var count = 0
   private var capacity = 0
   @usableFromInline @exclusivity(unchecked) var states: UnsafeMutablePointer<UInt64>
