@@ -43,7 +43,7 @@ final class PartNumbers {
   /// bits.
   let halves = UnsafeMutablePointer<(ce_numbers, ce_numbers)>.filled(with: (ce_numbers(), ce_numbers()))
   let directBits: Int
-  /// Whether there was no room left to give a new value a number.
+  /// Whether a value has come up that this numbering cannot represent, for example because the numbers have run out.
   let isExhausted = Atomic(false)
   /// A bit for each projection whose keys have run out of bits, and are therefore no longer valid.
   let wideProjections = Atomic<UInt64>(0)
