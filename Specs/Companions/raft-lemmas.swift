@@ -7,7 +7,7 @@ extension RaftProtocol {
   /// Models that disable a rule skip the lemmas, since their purpose is to show which guarantee of figure 3 fails.
   var keepsAllRules: Bool { persistsVote && checksLogOnVote && checksPreviousEntry && commitsOnlyOwnTerm }
 
-  var isUnbounded: Bool { maxMessages == nil }
+  var isUnbounded: Bool { maxMessages == .max }
   /// Restarts are counted only so that the state constraint can limit them.
   var countsRestarts: Bool { !isUnbounded }
 

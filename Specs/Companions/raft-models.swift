@@ -12,14 +12,14 @@ import DistCheck
 // - The variables of candidates and leaders are reset when they become followers. `matchIndex` never decreases.
 extension RaftProtocol {
   func constraint(_ s: State) -> Bool {
-    guard let maxMessages else { return true }
+    if isUnbounded { return true }
     return s.currentTerm.allSatisfy { $0 <= maxTerm } && s.log.allSatisfy { $0.count <= maxEntries }
       && s.restarts <= maxRestarts && s.network.count <= maxMessages
   }
 
   @AssumptionsBuilder var assumptions: Assumptions {
     Assume("the types have room for one step beyond the bounds") {
-      maxMessages == nil || maxTerm < 5 && maxEntries < 4 && maxRestarts < 4 && maxMessages! < 4
+      isUnbounded || maxTerm < 5 && maxEntries < 4 && maxRestarts < 4 && maxMessages < 4
     }
   }
 
@@ -170,7 +170,7 @@ extension RaftProtocol {
 
     // For `prove --any-size`: any number of servers, terms, entries, messages and restarts. The model has no state
     // constraint, so `maxTerm` and `maxEntries` limit nothing.
-    Model("all sizes", Raft<3>(maxTerm: .max, maxEntries: .max, maxRestarts: .max, maxMessages: nil))
+    Model("all sizes", Raft<3>(maxTerm: .max, maxEntries: .max, maxRestarts: .max, maxMessages: .max))
       .checking("election safety", "leader append-only", "log matching", "leader completeness", "state machine safety")
       .onlyProved()
   }

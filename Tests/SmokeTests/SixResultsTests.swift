@@ -26,4 +26,14 @@ import Testing
     #expect(failed.string("verdict") == "violated")
     #expect(failed.propertyVerdicts[property] == "violated")
   }
+
+  /// `-D` cannot set an optional constant, so a bound that became optional would break existing command lines.
+  @Test func boundsOfRaftCanBeSet() async throws {
+    let bounds = ["maxTerm": 3, "maxEntries": 2, "maxRestarts": 2, "maxMessages": 3]
+    let options = ["--model", "two terms", "--max-states", "10"] + bounds.flatMap { ["-D", "\($0.key)=\($0.value)"] }
+    let outcome = try await Runner(folder: Checkout.root).run(["Specs/raft.swift", "--json"] + options)
+
+    let constants = try #require(outcome.report(of: "two terms")?.object("constants"), "\(outcome.errors)")
+    for (name, value) in bounds { #expect(constants.integer(name) == value) }
+  }
 }
