@@ -70,7 +70,6 @@ package final class Communicator {
 
   package func send(_ words: [UInt64], to destination: Int) { lock.withLock { send(words, to: destination, .search) } }
 
-  /// The messages from `send` that have arrived.
   package func takeMessages() -> [RankMessage] {
     lock.withLock {
       poll()
@@ -117,7 +116,6 @@ package final class Communicator {
     return (0..<size).map { $0 == rank ? parts[rank] : contribution(of: $0) }
   }
 
-  /// Sends words to all ranks, and returns the words that each rank has sent.
   @discardableResult
   package func allGather(_ words: [UInt64]) -> [[UInt64]] { allToAll(Array(repeating: words, count: size)) }
 

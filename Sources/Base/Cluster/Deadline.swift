@@ -6,7 +6,6 @@ final class Deadline {
   private let lock = ConditionVariable()
   private var isCancelled = false
 
-  /// - Parameter isDue: Whether to expire before the time limit.
   init(_ limit: Duration, or isDue: @escaping () -> Bool = { false }, _ expire: @escaping () -> Void) {
     let end = ContinuousClock.now + limit
     SystemThread { [self] in

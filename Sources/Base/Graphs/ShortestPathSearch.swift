@@ -59,7 +59,6 @@ package struct ShortestPathSearch<Graph: DirectedGraph> {
     return nil
   }
 
-  /// Follows the parent pointers from an entry of the queue back to its source.
   @inlinable
   func edges(toEntry index: Int) -> [Int] {
     var edges: [Int] = []

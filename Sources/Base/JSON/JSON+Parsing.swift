@@ -22,7 +22,7 @@ private struct TreeBuilder {
   let bytes: UnsafeRawBufferPointer
   let tokens: [JSONText.Token]
 
-  /// The value that begins with a token, or nil if it contains a malformed number.
+  /// Returns nil if the value contains a malformed number.
   func value(at index: Int) -> JSON? {
     let token = tokens[index]
     switch token.kind {

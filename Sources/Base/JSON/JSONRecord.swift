@@ -6,7 +6,6 @@ package protocol JSONRepresentable {
 
 /// A value that is represented as a JSON object. The same table of keys is used for both encoding and decoding.
 package protocol JSONRecord: JSONRepresentable {
-  /// An empty value, whose properties are filled in during decoding.
   static var blank: Self { get }
   static var keys: [JSONKey<Self>] { get }
 }

@@ -35,7 +35,6 @@ package struct JSONWriter {
     return writer.text
   }
 
-  /// Begins a member of an object. Its value follows.
   package mutating func key(_ key: String) {
     string(key)
     text += ":"
@@ -76,7 +75,7 @@ package struct JSONWriter {
     }
   }
 
-  /// Writes a whole value. JSON has no infinity and no NaN, so these become `null`.
+  /// JSON has no infinity and no NaN, so these become `null`.
   mutating func value(_ json: JSON) {
     switch json {
     case .null: literal("null")

@@ -21,7 +21,6 @@ extension UnsafeMutablePointer {
       to: Pointee.self, capacity: capacity)
   }
 
-  /// Copies elements into new memory, which a search can read without reference counting.
   @inlinable
   package static func copying(_ elements: [Pointee]) -> Self {
     let memory = allocateLines(capacity: elements.count)

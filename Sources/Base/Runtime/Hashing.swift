@@ -6,7 +6,6 @@ package func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
   return product.high ^ product.low
 }
 
-/// Mixes a string and a terminator into a hash.
 package func mix(_ hash: UInt64, _ text: String) -> UInt64 {
   mix(text.utf8.reduce(hash) { mix($0, UInt64($1)) }, 0x1F)
 }

@@ -67,7 +67,6 @@ package struct ELFFile {
     return number(at: symbol.entry + 16, size: 8)
   }
 
-  /// The folders in which the loader looks for this file's shared libraries.
   package var librarySearchPath: [String] {
     guard let (table, strings) = section(ofType: Self.dynamicSection) else { return [] }
     for entry in stride(from: table.lowerBound, to: table.upperBound, by: Self.dynamicEntrySize) {

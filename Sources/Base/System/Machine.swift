@@ -62,7 +62,6 @@ package enum Machine {
     status("VmRSS:") ?? (ce_memory_footprint() > 0 ? Int(ce_memory_footprint()) : peakMemory)
   }
 
-  /// Gives the memory that this process has freed back to the system.
   package static func trimMemory() {
     // Only glibc has this function, and Swift does not import it.
     guard let symbol = loadedSymbol("malloc_trim") else { return }

@@ -75,7 +75,7 @@ package enum Main {
     Command.exit(withError: error)
   }
 
-  /// Runs the command, and returns its error or exit code, or nil on success.
+  /// Returns the command's error or exit code, or nil on success.
   private static func run() async -> (any Error)? {
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())

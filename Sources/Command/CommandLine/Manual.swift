@@ -74,7 +74,6 @@ enum Manual {
     return "# \(heading)\n" + rest[..<(rest.range(of: "\n## ")?.lowerBound ?? rest.endIndex)]
   }
 
-  /// Returns the documentation of a type, a function or a member of the library.
   private static func declaration(_ name: String) async throws(CommandError) -> String {
     // Fall back on an empty index, so that a mistyped command or page name still gets a spelling suggestion when the
     // toolchain does not work.

@@ -7,7 +7,6 @@ package struct CommandError: Error {
   package var message: String
   /// The message without the model's name, so that it is the same for all models that fail for the same reason.
   package var reason: String
-  /// Whether a checkpoint could not be resumed.
   package var isAboutCheckpoint = false
   /// The compiler's errors, if a file does not compile. They have been printed already, and are kept for the reports.
   package var compileErrors: [CompileError] = []
@@ -42,8 +41,6 @@ package struct CommandError: Error {
 }
 
 extension CommandError {
-  /// The error for code that does not compile.
-  ///
   /// - Parameter explanation: Continues the message, and also that of the first compile error.
   static func doesNotCompile(_ message: String, diagnostics: String, explanation: String = "") -> Self {
     var error = Self(.notASpecification, message + explanation)
@@ -52,7 +49,6 @@ extension CommandError {
     return error
   }
 
-  /// The event which says that this error has kept a file, or one of its models, from being checked.
   package func notChecked(
     _ file: String, model: String? = nil, constants: [JSON.Member] = [], values: [(name: String, value: String)] = []
   ) -> RunEvent.NotChecked {

@@ -32,7 +32,6 @@ package enum Terminal {
     exit(Status.internalError.exitCode)
   }
 
-  /// Prints a one-line error message on standard error, prefixed with the name of the tool.
   package static func complain(_ message: String) {
     firstComplaint = firstComplaint ?? message
     inform(message)
@@ -43,7 +42,6 @@ package enum Terminal {
     _ = ProgressLine.hidden { writeAll(harmless("distcheck: \(message.visible())\n"), to: 2) }
   }
 
-  /// Forwards another tool's output to standard error.
   package static func passOn(_ text: String) {
     guard !text.isEmpty else { return }
     _ = ProgressLine.hidden { writeAll(harmless(text.hasSuffix("\n") ? text : text + "\n"), to: 2) }
@@ -82,7 +80,6 @@ package enum Terminal {
     return isMuted || text.withUTF8 { writeAll(UnsafeRawBufferPointer($0), to: descriptor) }
   }
 
-  /// - Returns: Whether everything was written.
   static func writeAll(_ bytes: UnsafeRawBufferPointer, to descriptor: Int32) -> Bool {
     var written = 0
     while written < bytes.count {

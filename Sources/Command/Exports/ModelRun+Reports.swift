@@ -209,7 +209,7 @@ extension ModelRun {
     headline.hasPrefix("\(model): ") ? String(headline.dropFirst(model.count + 2)) : headline
   }
 
-  /// Describes a violation in the same words as an expected outcome, so that the two strings can be compared.
+  /// Uses the same words as an expected outcome, so that the two strings can be compared.
   private static func violation(_ kind: CheckResult.Property.Kind, _ name: String) -> String {
     kind == .deadlock ? "deadlocks" : "violates \"\(name)\""
   }
@@ -255,8 +255,6 @@ extension ModelRun {
     findings.append(Finding(rule: "fault", message: message, line: fault.line, trace: fault.trace, file: fault.file))
   }
 
-  /// Adds a finding for an unmet expectation or an inconclusive result, if the model did not pass and has no other
-  /// findings.
   private mutating func addMismatches(_ mismatches: [String]) {
     guard status != .passed, findings.isEmpty else { return }
     let mismatch = Finding(rule: "expectation", message: mismatches.joined(separator: "; "))

@@ -94,7 +94,6 @@ public struct ModelRun {
   /// The file and the label, such as `Specs/raft.swift: two terms`.
   public var title: String { label.map { "\(specification): \($0)" } ?? specification }
 
-  /// The path of the given source file, or of the specification if that is nil, without a leading `./`.
   func path(of companion: String?) -> String { String((companion ?? specification).trimmingPrefix("./")) }
 
   var constantLines: [String] { constants.map { "\($0.key) = \($0.value.string ?? $0.value.description)" } }

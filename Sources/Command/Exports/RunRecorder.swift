@@ -5,7 +5,6 @@ public final class RunRecorder: Recorder {
   public private(set) var run = Run()
   package var failsUnnoticedMutants = false
 
-  /// The ledger, which tells the recorder at the end of the run what was skipped or never evaluated.
   package var ledger: Ledger = Ledger()
 
   public init() {}

@@ -54,11 +54,9 @@ final class MarkovGraph {
   /// For each state, the last branch that leads to it. Branches from one choice to the same state are merged.
   private let lastBranches = Column<UInt32>()
   private let unpacked: UnsafeMutablePointer<UInt64>
-  /// For each action, the coverage counts that a search would report.
   let coverage = Column<Counts>()
   /// The depth of the state that is being added, and the number of the first deeper state.
   @exclusivity(unchecked) private(set) var level = (depth: 0, end: 0)
-  /// Caches the weight that was looked up last.
   @exclusivity(unchecked) private var recent = (numerator: 1 as Int64, denominator: 1 as Int64, index: NumberPool.one)
 
   init(_ system: TransitionSystem, starts packed: [[UInt64]]) {

@@ -74,7 +74,6 @@ package final class MarkovSearch {
       ? .memory : nil
   }
 
-  /// - Returns: The failure that ended the exploration, if any.
   private func explore(_ pool: WorkerPool) -> CheckResult.Fault? {
     let graph = graph
     let states = graph.states

@@ -12,7 +12,6 @@ package struct Effort: Sendable {
   package var iterationWork: Int = 40_000
   /// The work budget for the elimination method's first turn. Like `iterationWork`, it doubles with every turn.
   package var eliminationWork: Int = 20_000
-  /// The maximum number of branches in a model that is built from copies of the given model.
   package var maxBranches = 50_000_000
   /// Uniformisation is always used if it needs no more than this number of steps.
   package var fewestStiffSteps: Double = 1000

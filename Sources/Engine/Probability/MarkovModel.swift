@@ -82,7 +82,6 @@ package struct MarkovModel: Sendable {
     return order.filter { !isFinal[$0] && choices(of: $0).count > 1 }
   }
 
-  /// The largest number of branches in any choice.
   var widestChoice: Int { (0..<choiceCount).reduce(0) { max($0, branchIndices(of: $1).count) } }
 }
 

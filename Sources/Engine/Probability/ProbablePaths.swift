@@ -13,7 +13,6 @@ package struct ProbablePaths {
     var state: Int
     var parent = -1
     var choice = 0
-    /// The number of counted steps.
     var length = 0
     /// The negative base-2 logarithm of the probability.
     var surprise = 0.0

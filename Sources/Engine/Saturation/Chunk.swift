@@ -30,7 +30,6 @@ final class Chunk {
   let candidates: FlatList<Candidate> = FlatList()
   /// For each candidate, the packed state without messages, followed by its set of messages.
   let words: FlatList<UInt64> = FlatList()
-  /// The sent messages that are not in the `MessageTable` yet.
   let unknownMessages: FlatList<UInt64> = FlatList()
   var findings: [SaturationFinding] = []
 

@@ -7,7 +7,6 @@ import DistCheckRuntime
 /// `learn()` only guesses, because it tries the messages in a few *example* cores for each local state. `verify()` tries
 /// them in all cores, and turns the cores that disagree into further examples.
 final class ClassLearner {
-  /// Counts the calls of `learn()`.
   private(set) var version: Int32 = 0
 
   private let classes: MessageClasses
@@ -33,7 +32,6 @@ final class ClassLearner {
 
   /// For each pair of a core and a receiver, whether the message classes have been verified.
   private let isVerified: FlatList<Bool> = FlatList()
-  /// For each core, the number of messages that were possible when it was last verified.
   private let possibleCounts: FlatList<Int32> = FlatList()
 
   init(

@@ -47,7 +47,6 @@ struct CoverStore {
 
   func messages(of state: Int) -> MessageSet { sets[state] }
 
-  /// Makes room in all sets, after messages have been added to the table.
   func widenSets(from oldWidth: Int) {
     sets.widen(from: oldWidth)
     possible.sets.widen(from: oldWidth)

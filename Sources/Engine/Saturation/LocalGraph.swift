@@ -79,7 +79,6 @@ struct LocalGraph {
   func edge(_ index: Int) -> Edge { UnsafeRawPointer(edges[index]).load(as: Edge.self) }
   func unpack(_ core: Int, into state: UnsafeMutablePointer<UInt64>) { coreProjection.unpack(cores[core], into: state) }
 
-  /// Returns the number of a packed core, and adds the core if it is new.
   func insert(_ packed: UnsafePointer<UInt64>) -> Int {
     let (core, isNew) = cores.insert(packed)
     guard isNew else { return core }

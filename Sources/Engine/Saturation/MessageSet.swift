@@ -63,7 +63,6 @@ struct MessageSets {
 
   func extend(to count: Int) { words.append(repeating: 0, count: count &* width &- words.count) }
 
-  /// Makes room in all sets, after messages have been added to the table.
   func widen(from oldWidth: Int) {
     guard width > oldWidth else { return }
     let count = words.count / oldWidth

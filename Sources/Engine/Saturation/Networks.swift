@@ -13,7 +13,6 @@ package struct Networks {
     var transport: Int
     var messageSize: Int
     var messageStride: Int
-    /// The maximum number of messages.
     var capacity: Int
     var significantBits: UnsafeMutableBufferPointer<UInt64>
   }

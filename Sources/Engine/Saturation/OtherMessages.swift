@@ -13,7 +13,6 @@ struct OtherMessages {
     var answer: Int = 0
   }
 
-  /// The limit applies to the combinations of answers to `count` and `contains` in one evaluation.
   private static var combinationLimit: Int { 100_000 }
 
   let queries: FlatList<Query> = FlatList()

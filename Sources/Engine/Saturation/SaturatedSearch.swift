@@ -12,7 +12,6 @@ package final class SaturatedSearch {
     case complete
     /// The search was stopped early, for the reason that `SearchControl` records.
     case stopped
-    /// The `onFinding` callback ended the search.
     case decided
     case tooManyMessages
     /// The specification is nondeterministic: receiving the same message in the same state gave different results.

@@ -21,7 +21,6 @@ final class SaturationWorker {
   private let canonicalizer: Canonicalizer?
   /// For each action, the last state in which it was counted as enabled.
   private let lastEnabled: UnsafeMutableBufferPointer<Int>
-  /// Scratch space for two sets of messages.
   private let sets: FlatList<UInt64> = FlatList()
   /// The `MessageTable` number of each message that the collected steps send.
   private let sent: FlatList<Int> = FlatList()

@@ -49,7 +49,6 @@ struct StepRunner {
   private let targets: FlatList<UInt64> = FlatList()
   private let records: FlatList<UInt64> = FlatList()
   private let spontaneousActions: UnsafeMutableBufferPointer<Action>
-  /// For each network, the actions that take one of its messages.
   private let receivingActions: UnsafeMutableBufferPointer<UnsafeMutableBufferPointer<Action>>
   private let buffer: UnsafeMutablePointer<SuccessorBuffer>
   private let ordinals: UnsafeMutablePointer<UInt32>
@@ -124,13 +123,11 @@ struct StepRunner {
 
   private var recordCount: Int { steps.count == 0 ? 0 : steps[steps.count &- 1].sent.upperBound }
 
-  /// Prepares to take steps from `core`, and forgets the earlier steps.
   func begin() {
     networks.seal(core, into: source)
     removeSteps()
   }
 
-  /// Appends the steps that need no message.
   @inline(never)
   func addSpontaneousSteps() {
     others.reset(limit: .max)
@@ -141,7 +138,7 @@ struct StepRunner {
     }
   }
 
-  /// Appends the steps that receive a message. The search spends most of its time here.
+  /// The search spends most of its time here.
   @inline(never)
   func addSteps(receiving message: UnsafePointer<UInt64>) {
     networks.insert(message, into: source)
@@ -230,7 +227,6 @@ struct StepRunner {
 
   // MARK: Predicates
 
-  /// Prepares to evaluate predicates on the step from `core` to a target.
   func look(at target: UnsafePointer<UInt64>) {
     networks.seal(target, into: successors)
   }

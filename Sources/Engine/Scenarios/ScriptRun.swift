@@ -122,7 +122,6 @@ package final class ScriptRun {
     }
   }
 
-  /// Returns the candidate, updated with the properties that its last state or step violates.
   private func judged(_ candidate: Candidate, after before: [UInt64]?) -> Candidate {
     var candidate = candidate
     let state = candidate.execution.state

@@ -86,7 +86,6 @@ extension Checker {
     return nil
   }
 
-  /// Restores, from a checkpoint's notes, which ghost fields and locals must not be erased.
   func restoreErasure(from notes: [String]) {
     guard let note = Self.erasureNote(in: notes) else { return }
     system.knowledge = note.dropFirst(Self.erasurePrefix.count).split(separator: ",").compactMap { UInt64($0) }
@@ -126,7 +125,6 @@ extension Checker {
     }
   }
 
-  /// Samples shallow and deep states to find out which fields make the state space large.
   package func analyzeSize(states limit: Int, within time: Duration) -> SizeAnalysis {
     let searched = AbstractionStack(of: plan.restricting(system)).searched
     return SizeSurvey(searched, limit: limit, deadline: .now + time).analysis

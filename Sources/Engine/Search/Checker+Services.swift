@@ -3,7 +3,6 @@ import DistCheckStateSpace
 
 // Entry points through which other modules run searches.
 extension Checker {
-  /// The `SearchFunction` that is passed to other modules.
   package static func search(_ system: TransitionSystem, _ bounds: Bounds, threads: Int?) -> CheckResult {
     Checker(system, bounds: bounds, options: SearchOptions(threads: threads)).check()
   }

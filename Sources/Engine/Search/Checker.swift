@@ -28,7 +28,6 @@ public struct Checker {
   var choosesLateRequests: Bool = true
   /// The original actions, if an abstraction has changed their successors. Otherwise nil.
   var writtenActions: [ActionTable]?
-  /// Receives a closure that removes the checkpoint of a finished search.
   private var onRemovable: ((@escaping () -> Void) -> Void)?
 
   public init(

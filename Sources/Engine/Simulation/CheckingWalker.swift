@@ -27,7 +27,6 @@ struct CheckingWalker {
 
   private let memory: ScratchMemory = ScratchMemory()
   private let state: UnsafeMutablePointer<UInt64>
-  /// The states of the walk, one after another.
   private let trail: UnsafeMutablePointer<UInt64>
   private let chosen: UnsafeMutablePointer<UInt64>
   private let packed: UnsafeMutablePointer<UInt64>
@@ -211,7 +210,6 @@ struct CheckingWalker {
     guide?.jump(to: state)
   }
 
-  /// Draws the weights or priorities that guide a walk.
   private func prepare(_ random: inout RandomSource) {
     switch options.strategy {
     case .uniform: break
@@ -272,9 +270,7 @@ struct CheckingWalker {
     var priority: UInt64 = 0
   }
 
-  /// Generates and checks the successors of the current state under one action, and offers each for selection.
-  ///
-  /// - Returns: False if there is a finding.
+  /// Returns false if there is a finding.
   private func explore(
     _ action: Int, _ number: Int, _ selection: inout Selection, _ random: inout RandomSource
   ) -> Bool {
@@ -309,8 +305,7 @@ struct CheckingWalker {
     return true
   }
 
-  /// Decides whether a successor replaces the one selected so far. This is reservoir sampling, so only the selected
-  /// successor is stored.
+  /// This is reservoir sampling, so only the selected successor is stored.
   @inline(__always)
   private func consider(
     _ choice: Path.Choice, _ successor: UnsafePointer<UInt64>, _ selection: inout Selection,

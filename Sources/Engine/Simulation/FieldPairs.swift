@@ -17,7 +17,6 @@ struct FieldPairs {
     var size: Int = 0
     var stride: Int = 0
     var count: Int = 1
-    /// The index of the first entry in `entryHashes`.
     var firstEntry: Int = 0
   }
 

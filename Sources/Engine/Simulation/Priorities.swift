@@ -22,7 +22,6 @@ struct Priorities {
     lowest = memory.allocate(1)
   }
 
-  /// Gives every action a new random priority, and draws the depths at which a priority is lowered.
   func begin(_ random: inout RandomSource) {
     lowest.pointee = 1 << 62
     for action in 0..<actionCount { priorities[action] = random.next() | 1 << 63 }

@@ -48,7 +48,7 @@ final class RareStates {
 
   init(capacity: Int) { self.capacity = capacity }
 
-  /// Chooses a path to a state with a rare value, or returns nil if no value is known.
+  /// Returns nil if no value is known.
   func choose(_ random: inout RandomSource, _ sightings: inout Sightings) -> Path? {
     guard !pairs.isEmpty else { return nil }
 

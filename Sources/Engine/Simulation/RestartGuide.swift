@@ -33,7 +33,7 @@ final class RestartGuide {
     fields.move(to: state)
   }
 
-  /// Records the field values that the walk's latest step has produced. Clears the state's padding.
+  /// Clears the state's padding.
   func step(to state: UnsafeMutablePointer<UInt64>, initial: Int, choices: UnsafeBufferPointer<Path.Choice>) {
     packing.clearPadding(state)
     rare.observe(fields, changes: fields.move(to: state), initial: initial, choices: choices, in: &sightings)

@@ -1,7 +1,6 @@
 import DistCheckKernel
 
 extension Simulation {
-  /// Adds a walk's finding to the result, as a trace that has been shortened and replayed through the specification.
   func add(_ finding: WalkFinding, to result: inout SimulationResult) {
     func violate(_ property: Int, _ trace: Trace) {
       result.verdict = .violated
@@ -101,7 +100,6 @@ extension Execution {
     }
   }
 
-  /// The trace, replayed through the specification.
   func trace(of system: TransitionSystem) -> Trace {
     do {
       return try Trace(path.appending(last), of: system, failing: failing)

@@ -39,7 +39,6 @@ final class WalkLedger: @unchecked Sendable {
 
   private let contents: Mutex<Contents>
   private let claimed = Atomic(0)
-  /// The number of the earliest batch that has found a violation or an error.
   private let firstFinding = Atomic(Int.max)
   private let limit: Int
   /// The first batch after the current round. It changes only while no thread is walking.
@@ -72,7 +71,6 @@ final class WalkLedger: @unchecked Sendable {
     return (batch, first..<min(first + Self.batchSize, limit))
   }
 
-  /// Whether an earlier batch has already found a violation or an error.
   func isObsolete(_ batch: Int) -> Bool { firstFinding.load(ordering: .relaxed) < batch }
 
   func add(_ result: Batch, as batch: Int) {
@@ -86,7 +84,7 @@ final class WalkLedger: @unchecked Sendable {
     }
   }
 
-  /// The result of all walks. It is read after the threads have ended.
+  /// Read this after the threads have ended.
   var outcome: (statistics: WalkStatistics, finding: WalkFinding?) {
     contents.withLock { contents in
       // If time ran out, a batch may be missing, and later batches may still be waiting for it. Add those now.

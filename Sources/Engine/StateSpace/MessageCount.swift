@@ -13,7 +13,6 @@ struct MessageCount {
   private let system: TransitionSystem
   private let networks: [NetworkField]
 
-  /// - Returns: Nil if the state has no network.
   init?(_ system: TransitionSystem) {
     self.system = system
     networks = StateSummary.fields(of: system.layout, named: "", at: 0).compactMap { field -> NetworkField? in
@@ -50,7 +49,7 @@ struct MessageCount {
 }
 
 extension StateGraph {
-  /// The number of messages that each transition sends, or nil if the state has no network.
+  /// Returns nil if the state has no network.
   func messageCounts() -> [Int]? {
     guard let count = MessageCount(system) else { return nil }
     return (0..<self.count).flatMap { node in

@@ -20,7 +20,6 @@ package final class SizeSurvey {
   /// Where each level ends. The deep states come after the last level.
   private var levelEnds: [Int] = []
   private var fields: [Field] = []
-  /// The indices of the states of each deep probe.
   private var probes: [[Int]] = []
 
   /// - Parameter deadline: When to stop searching, and to analyse the states found so far.

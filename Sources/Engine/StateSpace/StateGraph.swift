@@ -79,7 +79,6 @@ package final class StateGraph {
     edgeIndices(from: node).first { edges[$0].choice == choice }
   }
 
-  /// A shortest path to a state.
   package func path(to node: Int) -> Path { graph.path(to: node) }
 
   package func holding(_ predicate: (UnsafeRawPointer) -> Bool) -> [Bool] {

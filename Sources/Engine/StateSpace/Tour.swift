@@ -6,9 +6,7 @@
 package final class Tour {
   private let graph: StateGraph
   private let longest: Int
-  /// For each edge, whether it still has to be taken.
   @exclusivity(unchecked) private var isLeft: [Bool]
-  /// For each state, the number of its edges that still have to be taken.
   @exclusivity(unchecked) private var leftCounts: [Int32]
   /// For each state, the last step of a shortest path to it.
   @exclusivity(unchecked) private var parents: [(state: Int32, edge: Int32)]
@@ -55,7 +53,6 @@ package final class Tour {
     return (start, path)
   }
 
-  /// Extends a run with the untaken transitions near a state.
   package func extend(_ run: inout [Int], from start: Int) {
     var state = start
     let count = run.count

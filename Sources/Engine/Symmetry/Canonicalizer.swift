@@ -121,8 +121,6 @@ package struct Canonicalizer {
     return number
   }
 
-  /// Canonicalises and packs the successors of a block.
-  ///
   /// - Parameters:
   ///   - omitted: Marks the states to skip.
   ///   - arePacked: Whether `packed` already holds the packed form of the states.
@@ -226,9 +224,7 @@ package struct Canonicalizer {
     EngineBug.require(comparison(found, original) == 0, "the symmetry lookup tables gave a wrong canonical state")
   }
 
-  /// Replaces a state with its least image under the orders that the fingerprints allow.
-  ///
-  /// - Returns: Whether the state has changed.
+  /// Returns whether the state has changed.
   private func takeLeastOrder(_ state: UnsafeMutablePointer<UInt64>) -> Bool {
     var least = state
     var spare = best
@@ -250,9 +246,7 @@ package struct Canonicalizer {
 
   // MARK: Kinds with sort keys
 
-  /// Computes the permutation that sorts one kind of identities by their keys.
-  ///
-  /// - Returns: Whether they are in that order already.
+  /// Returns whether the identities are sorted by their keys already.
   private func sort(_ kind: Kind, _ state: UnsafePointer<UInt64>) -> Bool {
     assert(kind.count <= 64 && kind.base + kind.count <= permuter.identityCount)
     let count = kind.count
@@ -356,10 +350,8 @@ package struct Canonicalizer {
     }
   }
 
-  /// Searches the remaining arrangements.
-  ///
-  /// - Returns: The level at which to continue: this one, or an earlier one if the rest of the current subtree can only
-  ///   yield images that were already found.
+  /// Returns the level at which to continue: this one, or an earlier one if the rest of the current subtree can only
+  /// yield images that were already found.
   private func explore(_ state: UnsafePointer<UInt64>, level: Int, _ isFirst: inout Bool) -> Int {
     guard let (kind, range) = signatures.ambiguousClass(level: level, group) else {
       // Sort these kinds again, because `findExchangeable` has overwritten their part of the permutation.

@@ -19,8 +19,6 @@ struct ElementImages {
 
   init(in memory: ScratchMemory) { entries = memory.copy(of: Array(repeating: Entry(), count: Self.count)) }
 
-  /// Writes the image of an element.
-  ///
   /// - Parameters:
   ///   - owner: A nonzero number that identifies the list's operation and the permutation.
   ///   - compute: Writes the image if it is not known.

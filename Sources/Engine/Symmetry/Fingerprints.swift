@@ -21,7 +21,6 @@ struct Fingerprints {
   /// The fingerprints, indexed by identity and state. `own` has those of the state that was sorted last.
   private let all: UnsafeMutablePointer<UInt64>
   private let own: UnsafeMutablePointer<UInt64>
-  /// The identities, kind by kind, in the order of their fingerprints.
   private let order: UnsafeMutablePointer<Int>
 
   init(_ symmetry: Symmetry, in memory: ScratchMemory) {
@@ -156,9 +155,7 @@ struct Fingerprints {
     return orders <= limit
   }
 
-  /// Writes the permutation that sorts the identities by their fingerprints.
-  ///
-  /// - Returns: Whether the permutation moves any identity.
+  /// Returns whether the sorting permutation moves any identity.
   @inline(__always)
   func arrange(into images: UnsafeMutablePointer<UInt8>) -> Bool {
     var moved = 0

@@ -38,7 +38,6 @@ struct ImageComparison {
   private let states: UnsafeMutablePointer<UInt64>
   private let scratch: UnsafeMutablePointer<UInt64>
 
-  /// - Parameter capacity: The maximum number of permutations in one comparison.
   init(_ symmetry: Symmetry, _ system: TransitionSystem, capacity: Int) {
     permuter = Permuter(symmetry)
     packing = system.packing
@@ -96,9 +95,7 @@ struct ImageComparison {
     }
   }
 
-  /// Lists an image for each distinct permutation.
-  ///
-  /// - Returns: The number of images that differ from the state and from each other, and the number of all images.
+  /// Returns the number of images that differ from the state and from each other, and the number of all images.
   private func findImages(
     of state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int
   ) -> (distinct: Int, total: Int) {

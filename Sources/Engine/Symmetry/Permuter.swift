@@ -37,7 +37,7 @@ struct Permuter {
 
   func deallocate() { memory.deallocate() }
 
-  /// Applies the permutation in `images` to a state. The state's padding must be cleared.
+  /// The permutation is the one in `images`. The state's padding must be cleared.
   func permute(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
     if let compiled { permute(state, into: target, by: compiled[images]) } else { interpret(state, into: target) }
   }
@@ -50,7 +50,6 @@ struct Permuter {
     table.pointee.apply(to: target, of: state, self)
   }
 
-  /// Like `permute`, but interprets the program instead of using lookup tables.
   func interpret(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
     target.update(from: state, count: words)
     run(0, programCount, UnsafeRawPointer(state), UnsafeMutableRawPointer(target))

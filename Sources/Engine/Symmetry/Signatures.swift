@@ -40,7 +40,6 @@ struct Signatures {
 
   // MARK: Classes
 
-  /// Gives all identities of a kind the same colour.
   func begin() {
     for kind in 0..<kindCount {
       let colour = mix(0xA076_1D64_78BD_642F, UInt64(truncatingIfNeeded: kind))
@@ -60,7 +59,6 @@ struct Signatures {
     return colours[level &* identityCount &+ first] == colours[level &* identityCount &+ second]
   }
 
-  /// Whether all identities of each kind have different colours.
   func isDiscrete(level: Int) -> Bool {
     assert(level >= 0 && level <= identityCount)
     let colours = colours + level &* identityCount

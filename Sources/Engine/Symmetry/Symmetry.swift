@@ -23,7 +23,6 @@ public struct Symmetry {
   /// For each kind, the key by which its identities can be sorted, or nil if sorting is not enough.
   let keys: [[SymmetryKeyPart]?]
   let tables: SymmetryTables
-  /// The size of the largest list element.
   let elementSize: Int
   /// A copy of `TransitionSystem.Reductions.isRefinedOnly`.
   package var isRefinedOnly = false

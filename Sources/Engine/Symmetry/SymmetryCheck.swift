@@ -170,7 +170,6 @@ package final class SymmetryCheck {
     }
   }
 
-  /// The swaps that map each identity of a kind to the next one.
   private func rotation(of kind: Int) -> [Exchange] {
     (1..<symmetry.kinds[kind].count).map { Exchange(kind: kind, first: 0, second: $0) }
   }

@@ -12,7 +12,6 @@ struct SymmetryCompiler {
   let tables: SymmetryTables
   private(set) var operations: [SymmetryOperation] = []
   private(set) var elementSize = 1
-  /// The index of each pooled type in the tables.
   private(set) var pooledTypes: [ObjectIdentifier: Int] = [:]
 
   mutating func emit(_ layout: Layout, at offset: Int) {

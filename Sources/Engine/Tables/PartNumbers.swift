@@ -37,7 +37,6 @@ final class PartNumbers {
   let partCount: Int
   let projectionCount: Int
   let imageCount: Int
-  /// The parts, in the layout that the C lookup code reads.
   let parts: UnsafeMutablePointer<ce_part>
   /// Two masks that split a numbered state into halves. They are set once numbered states have more than `directBits`
   /// bits.
@@ -149,7 +148,7 @@ final class PartNumbers {
 
   let byteCount = Atomic(0)
 
-  /// Writes the value with the given number into one part of a state. Needs no lock.
+  /// Needs no lock.
   @inline(__always)
   func write(_ number: Int, of part: Int, to state: UnsafeMutablePointer<UInt64>) {
     assert(part >= 0 && part < partCount)
@@ -202,7 +201,6 @@ final class PartNumbers {
     return result
   }
 
-  /// The bits that a numbered value adds to the key of each projection.
   @inline(__always)
   func keys(of number: Int, of part: Int) -> UnsafePointer<UInt64> {
     assert(part >= 0 && part < partCount)
@@ -284,7 +282,6 @@ final class PartNumbers {
   /// sorted, and fewer combinations of values need to be cached. Ties and overflows are harmless.
   private static func rank(of number: Int, in part: Int) -> UInt64 { number.word << (15 * (3 - part % 4)) }
 
-  /// Widens a part by one bit if its next value number would not fit.
   private func makeRoom(in part: Int) -> Bool {
     values[part].count >> parts[part].bits.count == 0 || bitLock.withLock { _ in addBit(to: part) }
   }

@@ -144,7 +144,6 @@ struct RowBuilder {
     return row
   }
 
-  /// Lets other workers find a row or a pattern, if there is room in the index.
   mutating func publish(_ slot: ce_slot, in tables: TransitionTables) {
     if free.entries == 0 { free.entries = tables.reserveEntries() }
     guard free.entries > 0 else { return }

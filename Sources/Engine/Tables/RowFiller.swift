@@ -109,8 +109,6 @@ struct RowFiller {
     }
   }
 
-  /// Resets the filler before a cache lookup.
-  ///
   /// - Parameter isExploring: Whether the caller can run the cache's maintenance afterwards.
   mutating func beginDescent(isExploring: Bool) {
     self.isExploring = isExploring
@@ -288,7 +286,6 @@ struct RowFiller {
     return written
   }
 
-  /// Runs an action without instrumentation, and adds all its enabled instances to the row.
   private mutating func runDirectly(_ action: Int, _ tables: TransitionTables) -> Bool {
     var first = 0
     while first >= 0 && !row.isUnfit {

@@ -175,10 +175,9 @@ package final class TableWorker {
     return outcome(isDone)
   }
 
-  /// Evaluates the properties whose answers are not cached.
   package func checkDirectly() -> Outcome { outcome(RowFiller.evaluateDirectly(filler)) }
 
-  /// Evaluates `mayStop` in a source state of the last cache lookup. An evaluation error counts as false.
+  /// An evaluation error counts as false.
   package func mayStop(in source: Int) -> Bool { descent.pointee.mayStop(descent.pointee.context, source) }
 
   /// Calls the body with each source state of the last `explore` that has enabled steps, all of which are self-loops.

@@ -176,8 +176,8 @@ extension Closure {
     }
   }
 
-  /// Calls an action. The buffer is on the stack, so its taints are cleared first. Otherwise instrumented code would
-  /// mistake stale taints for reads of the state.
+  /// The buffer is on the stack, so its taints are cleared first. Otherwise instrumented code would mistake stale
+  /// taints for reads of the state.
   @inline(__always)
   func expand(_ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int)
     -> Int

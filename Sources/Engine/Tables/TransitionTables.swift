@@ -28,7 +28,6 @@ package final class TransitionTables {
   let numbers: PartNumbers
   let classes = ChangeClasses()
   let thresholds: TableThresholds
-  /// The tables, in the layout that the C lookup code reads.
   package let shared = UnsafeMutablePointer<ce_tables>.allocate(capacity: 1)
   /// For each byte of a state, a bit for each dimension that includes the byte: first the parts, then the projections.
   let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
@@ -45,7 +44,6 @@ package final class TransitionTables {
   /// from only some of its source states.
   private(set) var numbersAll = false
   private let wantsAllNumbered = Atomic(false)
-  /// A number that grows whenever the rows are cleared.
   private(set) var generation = 0
   private let changeRequests = Mutex(Set<ChangeRequest>())
   private let rows: PagedMemory
@@ -171,7 +169,7 @@ package final class TransitionTables {
 
   private var sharedAnswerBytes: Int { workerCount > 1 ? 8 << CE_SHARED_ANSWER_BITS : 0 }
 
-  /// The total number of rows filled, including rows that have since been cleared.
+  /// The count includes rows that have since been cleared.
   package var filledRows: Int { workers.reduce(0) { $0 + $1.filler.pointee.filledRows } }
   package var comparisonInterval: Int { thresholds.comparisonInterval }
   package var hasDirectPredicates: Bool { directPredicates != 0 }
@@ -186,7 +184,6 @@ package final class TransitionTables {
   package var obstacle: TableObstacle { cause.withLock { $0 } ?? .noRoom }
   package var isExhausted: Bool { numbers.isExhausted.load(ordering: .acquiring) }
 
-  /// The maximum number of bits in a numbered state that a store can use directly as a key.
   package var directBits: Int { numbers.directBits }
   /// Two masks that split a numbered state into halves of fewer than 64 bits each. They are chosen once a numbered
   /// state exceeds `directBits`.
@@ -248,8 +245,6 @@ package final class TransitionTables {
 
   // MARK: Called while all workers are idle
 
-  /// Applies the changes that workers have requested, and makes room for more rows.
-  ///
   /// - Parameter maxBytes: The memory that the rows may take from now on.
   package func maintain(maxBytes: Int, _ pool: WorkerPool) {
     if thresholds.checksInvariants && !isGivenUp && !isOutdated {

@@ -91,7 +91,7 @@ struct ValueTable {
 
   func words(of number: Int) -> UnsafePointer<UInt64> { UnsafePointer(values + number &* words.count) }
 
-  /// Writes a numbered value into the selected bits of a state, and leaves the other bits unchanged.
+  /// Leaves the other bits of the state unchanged.
   @inline(__always)
   func write(_ number: Int, to state: UnsafeMutablePointer<UInt64>) {
     // Check against the reserved memory, because another thread may be changing `count`.

@@ -8,7 +8,7 @@ struct Cube: Hashable {
   var isContradictory: Bool { positive & negative != 0 }
   var literalCount: Int { positive.nonzeroBitCount + negative.nonzeroBitCount }
 
-  /// The conjunction, which may be contradictory.
+  /// The result may be contradictory.
   func and(_ other: Cube) -> Cube { Cube(positive: positive | other.positive, negative: negative | other.negative) }
 
   func meets(_ other: Cube) -> Bool { !and(other).isContradictory }

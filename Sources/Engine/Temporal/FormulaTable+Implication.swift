@@ -14,7 +14,6 @@ extension FormulaTable {
     return result
   }
 
-  /// Tries to prove the implication by decomposing its premise.
   private mutating func followsByStronger(_ stronger: ID, _ weaker: ID) -> Bool {
     switch nodes[stronger] {
     case .constant, .literal: return false
@@ -27,7 +26,6 @@ extension FormulaTable {
     }
   }
 
-  /// Tries to prove the implication by decomposing its conclusion.
   private mutating func followsByWeaker(_ stronger: ID, _ weaker: ID) -> Bool {
     switch nodes[weaker] {
     case .constant, .literal: return false

@@ -12,7 +12,6 @@ struct SimulationRelation {
   /// The relation as a matrix with one row for each lower state. Empty if each state is above only itself.
   private var isAbove: [Bool]
 
-  /// Computes the greatest simulation relation.
   init(_ automaton: BuchiAutomaton) {
     let states = automaton.states
     count = states.count

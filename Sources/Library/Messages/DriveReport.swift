@@ -65,7 +65,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
   package var tourRuns: Int = 0
   package var walks: Int = 0
   package var steps: Int = 0
-  /// The number of transitions in the model, or nil if its state graph is not known.
+  /// Nil if the model's state graph is not known.
   package var transitions: Int?
   package var transitionsTaken: Int = 0
   package var actions: [Action] = []

@@ -59,7 +59,6 @@ public enum Event: ReflectedCodable, Sendable {
     public var isSymmetric: Bool
     /// Whether the model is checked only on request.
     public var isNightly: Bool
-    /// Whether the model is a scenario, which needs no search.
     package var isScenario: Bool?
     package var isOnlyProved: Bool?
     /// Whether the model was declared with `small:`, so that no specialised code is compiled for its sizes.

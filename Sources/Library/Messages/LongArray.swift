@@ -7,7 +7,6 @@ struct LongArray {
   var path: [Int]
   var elements: [JSON]
 
-  /// The maximum number of elements in a frame.
   private static let pieceLength = 256
 
   /// In `rest`, the long arrays are empty.

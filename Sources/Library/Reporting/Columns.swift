@@ -1,6 +1,6 @@
 // Helpers for laying out text in a terminal of limited width.
 extension StringProtocol {
-  /// The number of terminal columns that the text occupies. Colour codes occupy none.
+  /// Colour codes occupy no columns.
   package var width: Int {
     var width = 0
     var isInColor = false
@@ -14,7 +14,7 @@ extension StringProtocol {
 }
 
 extension Character {
-  /// The number of terminal columns that the character occupies. Emoji and East Asian scripts occupy two.
+  /// Emoji and East Asian scripts occupy two columns.
   package var width: Int {
     guard let scalar = unicodeScalars.first, scalar.value >= 0x1100 else { return 1 }
     switch scalar.value {
@@ -41,8 +41,8 @@ extension String {
     } + "…"
   }
 
-  /// Wraps the text at spaces, so that a path or a token stays whole. Continuation lines are indented by two more
-  /// columns than the first line.
+  /// Wraps only at spaces, so that a path or a token stays whole. Continuation lines are indented by two more columns
+  /// than the first line.
   package func wrapped(to columns: Int) -> [String] {
     guard width > columns else { return [self] }
     let indent = String(prefix { $0 == " " })

@@ -51,7 +51,6 @@ public struct ExplorationReport: Sendable {
   /// The outcome of the requested search. If the search succeeded, `trace` is the execution that it found.
   public var search: Search?
 
-  /// The value of each property in the current state.
   package var truths: [Truth] = []
 
   package struct Truth: Sendable {

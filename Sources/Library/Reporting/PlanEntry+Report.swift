@@ -6,7 +6,6 @@ extension PlanEntry: JSONRecord {
 }
 
 extension [PlanEntry] {
-  /// A line with the features that are on, and a line for each feature that is off.
   var lines: [String] {
     guard !isEmpty else { return [] }
     let active = filter { $0.reason == nil }.map(\.feature).joined(separator: ", ")

@@ -102,7 +102,6 @@ struct Remarks {
     return remarks
   }
 
-  /// Lines that name the constants to which the verdict applies, and list the properties grouped by verdict.
   func scope(_ traits: ModelTraits?) -> [String] {
     let mayStop = report.ignoresDeadlocks(traits)
     let constants = report.shownConstants(traits).map(\.setting).joined(separator: " ")
@@ -130,7 +129,7 @@ struct Remarks {
       + line("left out", and: unasked) { $0.verdict == .leftOut }
   }
 
-  /// Remarks on temporal properties. Properties with the same remark share a line.
+  /// Properties with the same remark share a line.
   private func temporalRemarks() -> [String] {
     var remarks: [(properties: [Property], text: (_ names: String, _ isOne: Bool) -> String)] = []
     func add(_ property: Property, _ isSame: (Property) -> Bool, _ text: @escaping (String, Bool) -> String) {

@@ -62,7 +62,6 @@ extension Report {
     return (faults?.budget ?? (counterexample.steps.contains { $0.fault != nil } ? .unlimited : nil))?.phrase
   }
 
-  /// A note on the properties that were left out, for a model that holds.
   private var leftOut: String {
     func note(_ kind: CheckResult.Property.Kind, _ name: String) -> String? {
       let count = properties.count { $0.verdict == .leftOut && $0.kind == kind }

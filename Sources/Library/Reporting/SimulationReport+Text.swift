@@ -93,7 +93,6 @@ extension SimulationReport {
     return lines + table([["action", "enabled", "taken"]] + rows)
   }
 
-  /// A histogram of walk lengths, with a bar for each tenth of the depth limit that contains any walks.
   private func histogram() -> [String] {
     let buckets = lengths.histogram
     guard let most = buckets.max(), most > 0 else { return [] }

@@ -18,7 +18,6 @@ public struct SimulationReport: Equatable, Sendable {
   public var seed: Int = 0
   public var depth: Int = 0
   public var walks: Int = 0
-  /// The number of walks that restarted from a state with a rare value.
   package var restarts: Int = 0
   public var steps: Int = 0
   public var checkedStates: Int = 0

@@ -95,7 +95,7 @@ extension Report.Line {
 
   fileprivate var name: String { Value.field(of: path) }
 
-  /// The ranges of the indices in the path, without their brackets.
+  /// The ranges do not include the brackets.
   fileprivate var indexRanges: [Range<String.Index>] {
     var depth = 0
     var start = path.startIndex

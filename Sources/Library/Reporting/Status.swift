@@ -43,7 +43,6 @@ package enum Status: Int, Sendable {
       ? .inconclusive : isStrict && report.count("unnoticed") > 0 ? .unnoticed : .success
   }
 
-  /// The exit code of a search: success if its result is as expected.
   package init(of report: Report) {
     switch (report.verdict, report.violatedProperty?.kind) {
     case _ where report.expectation.isMet: self = .success

@@ -78,7 +78,7 @@ private struct TickFolder {
     return step.isTick && isQuiet && step.fault == nil && step.fairness.isEmpty && !step.state.isNull
   }
 
-  /// Merges a run of ticks into one step with their combined changes, and a title such as `Tick(n0) × 3, Tick(n1) × 2`.
+  /// The merged step has the combined changes, and a title such as `Tick(n0) × 3, Tick(n1) × 2`.
   private func folding(_ run: ClosedRange<Int>) -> Report.Step {
     var changes: [Report.Change] = []
     for change in trace.steps[run].flatMap(\.changes) {
@@ -111,7 +111,7 @@ extension Report.Trace {
     steps.first?.lines.filter { !presentation.irrelevant.covers($0.path) } ?? []
   }
 
-  /// How many of the user's fields `openingLines` leaves out; nil for none.
+  /// Nil if `openingLines` leaves out none of the user's fields.
   package var omittedFieldCount: Int? {
     let count = presentation.irrelevant.count { !presentation.bookkeeping.contains($0) }
     return count == 0 ? nil : count

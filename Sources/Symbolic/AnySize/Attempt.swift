@@ -17,7 +17,7 @@ struct Attempt {
   var effort: Int
   var style: Encoding.Style = Encoding.Style()
   var premises: Premises = .all
-  /// Whether Z3 uses model-based quantifier instantiation (MBQI). Without it, Z3 gives up much sooner.
+  /// Without model-based quantifier instantiation (MBQI), Z3 gives up much sooner.
   var usesModels: Bool = true
   /// Whether a counterexample is sought at large sizes if the attempt fails.
   var searches: Bool = false
@@ -30,9 +30,9 @@ struct Attempt {
   var isBounded: Bool { depth != nil && !usesModels }
   var hasAllAxioms: Bool { style.extras.isSuperset(of: [.quorums, .smallCounts]) }
 
-  /// The Z3 options for this attempt. Some seeds turn off Z3's relevancy filter, because a few proofs need quantifier
-  /// instances for terms that it considers irrelevant. Those instances slow down all other proofs. The older arithmetic
-  /// solver is faster when numbers are mostly just compared.
+  /// Some seeds turn off Z3's relevancy filter, because a few proofs need quantifier instances for terms that it
+  /// considers irrelevant. Those instances slow down all other proofs. The older arithmetic solver is faster when
+  /// numbers are mostly just compared.
   func options(seed: Int) -> String {
     [
       "random_seed \(seed)", "relevancy \(seed % 4 == 3 && !style.hasThresholds ? 0 : 2)", "mbqi \(usesModels)",

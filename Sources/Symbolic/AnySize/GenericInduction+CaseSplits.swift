@@ -18,7 +18,6 @@ extension GenericInduction {
     }
   }
 
-  /// Combines the proofs of an obligation's cases into a proof of the obligation, provided that every case is proved.
   private func combine(_ cases: [Obligation], into obligation: Obligation) {
     let found = cases.compactMap(argument)
     guard found.count == cases.count else { return }

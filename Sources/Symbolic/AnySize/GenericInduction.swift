@@ -5,7 +5,7 @@ package final class GenericInduction {
 
   package struct Gap {
     package var claim: Claim
-    /// The action whose step breaks the claim, or nil for the initial states.
+    /// Nil for the initial states.
     package var action: String?
     /// The smallest sizes at which a step breaks the claim; nil if the solver has neither found nor excluded the step.
     package var sizes: Sizes?

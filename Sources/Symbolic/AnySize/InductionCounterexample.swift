@@ -30,7 +30,6 @@ struct InductionCounterexample {
     structure.fuel = .max
   }
 
-  /// Removes all the members at once if the formula stays true, and otherwise tries each half.
   private func remove(_ members: ArraySlice<[Int]>, from set: Symbol) {
     guard !members.isEmpty, structure.fuel > 0 else { return }
 

@@ -38,7 +38,6 @@ final class Solvers {
   private let resources: Atomic<Int> = Atomic(0)
   private let isStopped: () -> Bool
   private(set) var queryCount: Int = 0
-  /// The latest estimate of ``TimeLimit/slowdown``.
   private let slowdown: Mutex<Double> = Mutex(1)
   /// Serialises the setting of options. Z3 sets an option for the whole process, and then copies the limits to the
   /// context that set it.

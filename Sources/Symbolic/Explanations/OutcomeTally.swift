@@ -2,7 +2,6 @@ import DistCheckFormulas
 
 /// Counts the outcomes of the conditions in one part of a specification.
 protocol OutcomeTally {
-  /// A tally of the same conditions, with no outcomes recorded.
   var cleared: Self { get }
 
   /// The conditions that always had the same outcome in this tally, but had another outcome in `other`.

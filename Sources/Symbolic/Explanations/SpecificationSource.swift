@@ -75,7 +75,6 @@ struct SpecificationSource {
   /// Lines are numbered from 1.
   func line(of position: Int) -> Int { lineStarts.lastIndex { $0 <= position }! + 1 }
 
-  /// A part of the text, joined into one line.
   func words(in range: Range<Int>) -> String {
     String(decoding: text[range], as: UTF8.self).split { $0 == " " || $0 == "\n" }.joined(separator: " ")
   }
@@ -93,7 +92,6 @@ struct SpecificationSource {
     return condition(around: start)
   }
 
-  /// The nearest unmatched bracket of the given kinds, in one direction.
   func unmatched(_ brackets: String, _ partners: String, from start: Int, by direction: Int) -> Int? {
     var depth = 0
     for index in stride(from: start, to: direction < 0 ? -1 : text.count, by: direction) {

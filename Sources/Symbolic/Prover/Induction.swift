@@ -122,7 +122,6 @@ struct Induction {
     return Result(kept: kept, failures: failures)
   }
 
-  /// The condition that one of the given steps leads to the next state.
   func isTaken(_ steps: some Sequence<Transition>) -> Term {
     terms.any(steps.lazy.map { terms.and($0.isEnabled, $0.leadsToNext) })
   }

@@ -363,7 +363,6 @@ final class Proof {
 }
 
 extension PropertyTable {
-  /// Whether the property is an invariant or a step property.
   var isInductionClaim: Bool { if case .always = predicate { true } else { isStepProperty } }
 
   var isStepProperty: Bool { if case .step = predicate { true } else { false } }

@@ -85,11 +85,7 @@ public struct Prover {
     case stopped
   }
 
-  /// Tries to prove the invariants and step properties of a model.
-  ///
-  /// - Parameters:
-  ///   - search: Looks for runs that violate a property.
-  ///   - isStopped: Polled continually to find out whether to stop.
+  /// - Parameter search: Looks for runs that violate a property.
   package static func prove(
     _ system: TransitionSystem, _ program: ProgramCode, _ options: Options, search: @escaping SearchFunction,
     isStopped: @escaping () -> Bool

@@ -28,7 +28,6 @@ final class BehaviourHistory {
   typealias Edge = (child: Int32, parent: Int32)
 
   @exclusivity(unchecked) private(set) var nodes: [Node] = []
-  /// The event number to store in newly added nodes.
   @exclusivity(unchecked) var event: UInt32 = 0
   /// The additional edges, which are recorded only if all behaviours are to be drawn.
   private(set) var edges: [Edge] = []

@@ -195,7 +195,6 @@ public final class LogTracker {
     mostStates = max(mostStates, set.count)
   }
 
-  /// Adds a state to a set, under its key if states are merged.
   func insert(_ state: UnsafePointer<UInt64>, into set: StateSet, broken: Int32) -> (index: Int, isNew: Bool) {
     guard let merging, set.hasKeys else { return set.insert(state, broken: broken) }
     return set.insert(state, key: merging.key(of: state), broken: broken)
@@ -281,7 +280,7 @@ public final class LogTracker {
 
   private static let rememberedActors = 512
 
-  /// Records which node a log line belongs to. Only the most recent lines are remembered.
+  /// Only the most recent lines are remembered.
   func noteActor(_ observation: Observation, line: Int) {
     if actors.isEmpty && observation.actor == nil { return }
     if actors.isEmpty { actors = Array(repeating: (-1, nil), count: Self.rememberedActors) }
@@ -391,7 +390,6 @@ public final class LogTracker {
     }
   }
 
-  /// Records a state that a line or a hidden step leads to.
   func reach(_ state: UnsafePointer<UInt64>, from origin: UnsafePointer<UInt64>, _ target: StateSet) {
     matcher.packing.pointee.clearPadding(UnsafeMutablePointer(mutating: state))
     let inherited = workerState.pointee.broken

@@ -10,7 +10,6 @@ final class RejectionAnalysis {
 
   private let tracker: LogTracker
   private let observation: Observation
-  /// The disabled instances, keyed by title, each with a state in which it was disabled.
   private(set) var disabledInstances: [String: (state: [UInt64], choice: Path.Choice)] = [:]
 
   init(_ tracker: LogTracker, _ observation: Observation) {

@@ -52,7 +52,6 @@ final class StateMerging {
     return packed
   }
 
-  /// A layout with one label byte for each identity of the given kind.
   private static func labels(of kind: Layout.IdentityKind) -> Layout {
     let numbers = (0..<kind.count).map { Value.integer($0) }
     let identity = Layout(typeName: kind.name, size: 1, stride: 1, kind: .ordinal(numbers), identity: kind)

@@ -154,7 +154,6 @@ final class StepMatcher {
     return buffer.room == 0
   }
 
-  /// Replaces `trail` with steps that the caller has executed itself.
   func setTrail(_ steps: [(choice: Path.Choice, state: [UInt64])]) {
     trail = steps.map(\.choice)
     while levels.count < steps.count { levels.append(Level(system)) }
@@ -339,8 +338,6 @@ final class StepMatcher {
 }
 
 extension [StateField] {
-  /// Whether the logged fields match the specification. `isBefore` selects the fields of the state before or after the
-  /// step.
   @inline(__always)
   fileprivate func agree(_ before: UnsafePointer<UInt64>, _ after: UnsafePointer<UInt64>, isBefore: Bool) -> Bool {
     for index in indices where self[index].isBefore == isBefore && !self[index].agrees(before, after) { return false }

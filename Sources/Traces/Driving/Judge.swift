@@ -45,7 +45,6 @@ extension Reply {
 }
 
 extension Report.Trace {
-  /// `notes` has the notes for the last steps of the trace.
   init(_ trace: DistCheckKernel.Trace, notes: [[String]]) {
     self.init(trace)
     for (index, own) in zip(steps.indices.reversed(), notes.reversed()) { steps[index].notes = own }

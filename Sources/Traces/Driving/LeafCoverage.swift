@@ -12,8 +12,6 @@ final class LeafCoverage {
   @exclusivity(unchecked) private var isSeen: Bool = false
   @exclusivity(unchecked) private(set) var seen: Int = 0
 
-  /// Creates empty coverage for the type that a decoder reads.
-  ///
   /// - Parameter isContent: Whether this value is inside a container that already counts as a leaf. If so, the value
   ///   itself does not count as one.
   /// - Parameter enclosing: The pooled (interned) types that enclose this value. They stop the recursion for a type
@@ -83,7 +81,6 @@ final class LeafCoverage {
 
   private func recount() { seen = parts.reduce(isSeen ? 1 : 0) { $0 + ($1?.seen ?? 0) } }
 
-  /// The names of the fields that a reply can report values for.
   var fields: [String] { zip(decoder.names, parts).filter { $1 != nil }.map(\.0) }
 
   var seenFields: [String] { zip(decoder.names, parts).filter { $1?.seen ?? 0 > 0 }.map(\.0) }

@@ -129,7 +129,6 @@ final class ModelJudge: Judge {
   var stateHash: UInt64 { hash(tracker.current[0], width: words) }
   private var hasHidden: Bool { isHidden.contains(true) }
 
-  /// The index in the state graph of the first state that matches the replies so far.
   var node: Int? { graph?.states.index(of: tracker.current[0]) }
   func isOnly(_ state: UnsafePointer<UInt64>) -> Bool {
     tracker.stateCount == 1 && equal(tracker.current[0], state, width: words)
@@ -298,9 +297,7 @@ final class ModelJudge: Judge {
     if let lost { coverage.noteLostKey(lost) }
   }
 
-  /// Checks the driver's reply against a step of the specification.
-  ///
-  /// - Parameter named: The step that the implementation took instead of the requested step.
+  /// `named` is the step that the implementation took instead of the requested step.
   private func followStep(_ action: Int, named: Step?) throws(Halt) {
     let taken = named ?? asked
     let hasResult = try results.expect(taken, asked: asked)

@@ -78,7 +78,6 @@ extension PlainDecoder {
     pooled.content(elements: elements).store(at: target, size: size)
   }
 
-  /// Decodes a member of an object, or a pair of a key and a value.
   private func decodeEntry(
     _ entry: Int, of reply: Reply, isMember: Bool, to target: UnsafeMutableRawPointer
   ) throws(Failure) {
@@ -114,7 +113,6 @@ extension PlainDecoder {
 }
 
 extension Reply {
-  /// The second element of a two-element JSON array, or nil for any other value.
   func second(ofPair value: Int) -> Int? {
     let elements = kind(value) == .array ? Array(children(value)) : []
     return elements.count == 2 ? elements[1] : nil

@@ -118,7 +118,7 @@ final class PlainDecoder {
 
   var isCollection: Bool { form == .list || form == .subset || form == .dictionary }
 
-  /// The decoder for the value inside any wrapper types. Wrappers do not appear in the JSON.
+  /// Wrapper types do not appear in the JSON.
   var unwrapped: PlainDecoder { form == .wrapper ? parts[0]!.unwrapped : self }
 
   /// Whether an omitted map entry of this type gets a default value. Structs do not, because drivers often omit the

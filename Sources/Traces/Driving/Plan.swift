@@ -56,9 +56,7 @@ package struct Plan {
   var initial: Int
   var steps: [Step] = []
 
-  /// The JSON request that resets the driver at the start of the run.
-  ///
-  /// - Parameter state: The initial state, in JSON.
+  /// `state` is the initial state, in JSON.
   func reset(to state: String) -> String {
     JSONWriter.object(["reset": JSONWriter.object(["seed": "\(seed)", "initial": state])])
   }

@@ -90,7 +90,6 @@ final class Reply {
     kind(value) == .object ? children(value).first { isText($0, name) }.map { $0 + 1 } : nil
   }
 
-  /// Whether a value is an integer that `Int` cannot hold.
   func isLarge(_ value: Int) -> Bool {
     (kind(value) == .integer || kind(value) == .number) && decimalInteger(source(value)) == nil
       && source(value).dropFirst().allSatisfy { 48...57 ~= $0 }

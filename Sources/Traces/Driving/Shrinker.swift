@@ -20,8 +20,6 @@ final class Shrinker {
     random = RandomSource(seed: plan.seed, walk: 0)
   }
 
-  /// Shortens `plan` for as long as it still fails in the same way.
-  ///
   /// - Parameter shortcut: The model's shortest path to the failing step.
   /// - Throws: Only `Halt.stopped`. `plan` then holds the shortest failing run so far.
   func shrink(shortcut: Plan?) throws(Halt) {

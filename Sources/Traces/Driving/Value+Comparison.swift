@@ -4,7 +4,6 @@ import DistCheckMessages
 import DistCheckReporting
 
 extension Value {
-  /// The value's text as the key of a JSON object.
   var plainKey: String { if case .identity(_, let index) = self { "\(index)" } else { asString ?? description } }
 
   /// Compares this value with plain JSON, and returns the parts that differ.

@@ -30,7 +30,6 @@ struct AnomalyList {
 
   private var polls: Int = 0
 
-  /// Whether the check should give up. It polls `isStopped` on the first call, and then on every sixteenth.
   mutating func stops(_ isStopped: () -> Bool) -> Bool {
     if polls & 15 == 0, isStopped() { gap = Verdict.noTime }
     polls += 1

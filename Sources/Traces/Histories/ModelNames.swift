@@ -121,9 +121,7 @@ struct DerivedModel {
 
   private var needsRealTime: Bool { forbids.contains { $0.hasSuffix("-realtime") } }
 
-  /// Derives this model's verdict from the anomalies and from the verdicts of other models.
-  ///
-  /// - Parameter hasLists: Whether reads show the order of versions. Otherwise anti-dependencies may be unknown.
+  /// `hasLists` says whether reads show the order of versions. Otherwise anti-dependencies may be unknown.
   func verdict(_ anomalies: AnomalyList, hasLists: Bool, of model: (String) -> Verdict) -> Verdict {
     func first(of names: [String]) -> Anomaly? {
       anomalies.all.first {

@@ -18,7 +18,6 @@ public final class FieldUse {
 
   func noteMissed(_ name: String) { if !missed.contains(name) { missed.append(name) } }
 
-  /// The fields in the log that the mapping has read.
   package var found: [String] { present.filter(read.contains) }
 
   /// The fields in the log that the mapping has never read.

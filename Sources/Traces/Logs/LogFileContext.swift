@@ -16,11 +16,9 @@ package final class LogFileContext {
     /// Whether times that were read earlier are a day too early, so that the logs have to be read again.
     package var hasMissedLeapDay: Bool { hasLeapDay && hasAssumedShortFebruary }
 
-    /// Whether the timestamps are only times of day.
     package var lacksDates: Bool { firstTime?.extent == .withoutDate }
   }
 
-  /// The name of the log's current file.
   let name: String
   let shared: Shared
   /// The last time that was read from a timestamp without a year or a date.

@@ -110,7 +110,6 @@ public final class LogNameTables {
     return nil
   }
 
-  /// The number of names in each table.
   package var counts: [Int] { byType.map(\.table.names.count) }
 
   /// Rolls the tables back to the given sizes. This discards the names from a line that turned out not to be an event.

@@ -49,7 +49,6 @@ public final class LogReader {
   @exclusivity(unchecked) var stackTraces: StackTraces = StackTraces()
   @exclusivity(unchecked) var shapes: EventShapes = EventShapes()
   @exclusivity(unchecked) var prefixes: KnownPrefixes = KnownPrefixes()
-  /// The first line that had a known prefix but no message.
   private(set) var barePrefixLine: Int?
   /// The text of the last line, unless it was plain JSON.
   @exclusivity(unchecked) var lastLine: [UInt8] = []

@@ -44,7 +44,6 @@ public final class LogRecord {
   /// The length of the line itself. In a line that is not JSON, the names and values of the fields follow it in
   /// `bytes`.
   @exclusivity(unchecked) private var textLength = 0
-  /// Whether any JSON object in the line may have duplicate keys.
   @exclusivity(unchecked) private(set) var mayRepeatNames = false
   /// Whether the line is a state of an ITF trace, in which markers stand for the values that cannot be read.
   @exclusivity(unchecked) var marksUnreadableValues: Bool = false
@@ -93,15 +92,12 @@ public final class LogRecord {
   /// Whether the line is in a format in which a truncated line can be mistaken for a complete one.
   package var isText: Bool { extras?.isText == true }
 
-  /// The error to report if the mapping read a field that occurs twice with different values.
   package var ambiguity: LogError? {
     extras?.ambiguousName.map { error("the field occurs twice, with different values", path: $0) }
   }
 
-  /// The error to report if the mapping used a value that an ITF trace does not contain.
   package var unreadableValue: LogError? { extras?.unreadable }
 
-  /// Records that the mapping uses a value, which is an error if the value is a marker.
   func noteUse(of token: Int) {
     guard let key = key(ITFTrace.unreadable, of: token), extras?.unreadable == nil else { return }
     let reason =
@@ -111,7 +107,6 @@ public final class LogRecord {
     madeExtras.unreadable = error(reason, path: path(of: token))
   }
 
-  /// Whether reading a field has to be recorded or checked.
   @inline(__always) var isWatched: Bool { use != nil || extras != nil || mayRepeatNames }
 
   var madeExtras: Extras {
@@ -252,7 +247,6 @@ public final class LogRecord {
     return true
   }
 
-  /// The index of the first key of an object that has this name.
   func key(_ name: String, of object: Int) -> Int? {
     var name = name
     return name.withUTF8 { name in
@@ -313,7 +307,6 @@ public final class LogRecord {
     return Double(digits) / scale
   }
 
-  /// The path of a token in the line, such as `msg.entries[2]`.
   func path(of token: Int) -> String { path(of: token, from: 0, "") ?? "" }
 
   private func path(of token: Int, from root: Int, _ prefix: String) -> String? {

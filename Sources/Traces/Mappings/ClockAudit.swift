@@ -12,7 +12,6 @@ struct ClockAudit {
 
   mutating func noteMention(of process: String, tick: Int) { mentioned[process] = max(mentioned[process] ?? 0, tick) }
 
-  /// Whether the vector clocks of earlier lines already include the event with this clock.
   func hasMentioned(_ clock: [String: Int]) -> Bool { clock.allSatisfy { $1 <= mentioned[$0] ?? -1 } }
 
   /// Whether the end of a process's log is missing, because another vector clock refers to a later event of that

@@ -68,7 +68,6 @@ final class LineVerification {
     return concluding { pass.report(.accepted) }
   }
 
-  /// Advances to the next line that the mapping does not skip.
   private func next() throws -> Bool {
     if postponed != nil { return nextAfterLoss() }
     while try isPending || source.interpretNext(record, by: pass.follower) {
@@ -186,9 +185,7 @@ final class LineVerification {
 
   // MARK: Reports
 
-  /// The report for a line at which the verification ends early.
-  ///
-  /// - Parameter following: Returns some of the lines after `line`.
+  /// `following` returns some of the lines after `line`.
   private func conclude(_ outcome: LogTracker.Outcome, _ line: Line, following: () -> [Observation])
     -> VerificationReport
   {
@@ -234,7 +231,6 @@ final class LineVerification {
       })
   }
 
-  /// Adds the notes, graph and timeline to the draft, and then builds the report.
   private func concluding(_ report: () -> VerificationReport) -> VerificationReport {
     pass.draft.notes += unused.notes
     if let text = unused.contradiction { pass.gaps.append((.unusedOrder, text)) }

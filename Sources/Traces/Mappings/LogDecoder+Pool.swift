@@ -42,7 +42,6 @@ extension LogDecoder {
     try layout.image { target throws(LogError) in try decode(value, as: layout, to: target) }
   }
 
-  /// Reads a dictionary from an object, or from an array of pairs.
   private func entries(of value: LogValue, _ type: PooledType) throws(LogError) -> [[UInt8]] {
     var pairs: [[LogValue]] = []
     if value.kind == .array {

@@ -93,9 +93,7 @@ public struct LogEvent<Spec: ValueSpecification> {
     _ name: String, is value: V, _ read: @escaping (borrowing State) -> V
   ) { shows(name, value, isBefore: true, read) }
 
-  /// Adds a logged field to compare with the specification.
-  ///
-  /// - Parameter answer: Answers queries about the field. It receives states as Swift values, not in encoded form.
+  /// `answer` receives states as Swift values, not in encoded form.
   @inlinable @inline(__always)
   mutating func addField(_ name: String, isBefore: Bool, _ answer: @escaping (StateField.Question) -> StateField.Answer)
   {

@@ -7,9 +7,7 @@ import DistCheckRuntime
 
 /// An error that prevents a log from being checked, as opposed to a mismatch with the specification.
 package enum LogFailure: Error {
-  /// A line cannot be read.
   case log(LogError)
-  /// The mapping itself is wrong.
   case mapping(String, at: LogError)
   case usage(String)
   /// The mapping's code had an evaluation error while reading a log line.
@@ -71,7 +69,6 @@ package final class LogFollower {
     do { try interpreter.read(record!, into: &current.pointee) } catch { thrown = error }
   }
 
-  /// Interprets a line, and stores its event in `current`.
   func interpret(_ record: LogRecord) throws(LogFailure) {
     if self.record !== record {
       self.record = record

@@ -143,7 +143,6 @@ package final class LogSource {
     if error.lostEvents < .max { lostEvents += error.lostEvents }
   }
 
-  /// Discards a line that parsed successfully, but turned out to be truncated.
   func noteCut(_ record: LogRecord, because reason: String) {
     let isLast = record.doubt == .unfinished
     let lead = isLast ? "the last line has no newline and may be cut off" : "the line seems to be cut off"

@@ -26,7 +26,6 @@ package final class LogVerification {
   /// The places where the log is assumed to be complete. Undetected truncation there could explain a failure.
   var assumedComplete: [LostLine] = []
 
-  /// The parts of the log that the pass could not check.
   var gaps: [(kind: Request.Verification.Gap, text: String)] = []
 
   var tracker: LogTracker { follower.tracker }
@@ -266,7 +265,6 @@ package final class LogVerification {
         + "behaviours that take this step were not checked")
   }
 
-  /// Explains why a line fits none of the tracker's states.
   func rejection(
     of observation: Observation, at place: VerificationReport.Place, hints: [Hint],
     placeOfLine: (Int) -> (file: String, line: Int)

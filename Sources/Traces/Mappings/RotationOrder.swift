@@ -65,7 +65,6 @@ struct RotationOrder {
     return Files(order: group, alternative: sorted, isContradicted: true)
   }
 
-  /// Whether each file ends before the next one begins.
   private func areConsecutive(_ files: [Int], _ shared: LogFileContext.Shared) -> Bool {
     let times = times(of: files, shared, areWhole: true)
     let spans = files.compactMap { times[$0] }

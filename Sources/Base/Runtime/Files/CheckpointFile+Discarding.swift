@@ -46,7 +46,7 @@ extension CheckpointFile {
     if isEmpty(in: folder) { unlink(path(in: folder)) }
   }
 
-  /// Whether the checkpoint is an empty file, as a failed copy can leave behind.
+  /// A failed copy can leave an empty file behind.
   package static func isEmpty(in folder: String) -> Bool {
     var status = stat()
     return lstat(path(in: folder), &status) == 0 && status.st_mode & S_IFMT == S_IFREG && status.st_size == 0

@@ -110,8 +110,6 @@ package struct CheckpointWriter {
     }
   }
 
-  /// Completes the checkpoint, and replaces the previous one with it.
-  ///
   /// - Parameter claim: Called when everything is on disk, and only the renaming remains.
   package func finish(claim: () throws(FileError) -> Void) throws(FileError) {
     try file.append(seal.second)

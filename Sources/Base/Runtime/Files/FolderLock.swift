@@ -12,8 +12,7 @@ package final class FolderLock {
   }
 
   private static let signature = "distcheck "
-  /// The number of attempts to take the lock. Locking is retried, because a process that was just killed takes a moment
-  /// to exit.
+  /// Locking is retried, because a process that was just killed takes a moment to exit.
   private static let attempts = 20
   private static let retryDelay: UInt32 = 50_000  // microseconds
 

@@ -31,8 +31,6 @@ package final class WordFile {
   private var sums: [UInt64] = []
   private var lastSum: UInt64 = 0
 
-  /// Creates a new file.
-  ///
   /// - Parameters:
   ///   - header: The header, or nil for a file whose own first words identify it.
   ///   - isNameless: Whether to unlink the file at once, so that it disappears when the process ends.
@@ -238,7 +236,6 @@ package final class WordFile {
     try body(block)
   }
 
-  /// Calls the body with the words of one part of the file, in batches.
   package func forEach(part: Int, of parts: Int, _ body: (UnsafeBufferPointer<UInt64>) -> Void) throws(FileError) {
     assert(part >= 0 && part < parts)
     // Parts consist of whole blocks, so that no block is read twice.

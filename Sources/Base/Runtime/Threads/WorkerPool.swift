@@ -44,8 +44,6 @@ package final class WorkerPool {
     shared.deinitialize(count: 1).deallocate()
   }
 
-  /// Runs the body on every worker, passing the worker's number, and waits for all of them.
-  ///
   /// - Parameters:
   ///   - alone: Whether to run only worker 0, because there is too little work to wake the others.
   ///   - whileWaiting: Called periodically by worker 0 while it waits for the others, to report progress.

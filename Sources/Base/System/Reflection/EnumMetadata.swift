@@ -81,7 +81,6 @@ package struct EnumMetadata {
   }
 }
 
-/// Follows a 32-bit offset that is relative to its own address.
 private func relative(_ field: UnsafeRawPointer) -> UnsafeRawPointer { field + Int(field.load(as: Int32.self)) }
 
 /// A mangled name is text with embedded references: a byte from 0x01 to 0x17 is followed by four bytes, one from 0x18

@@ -100,7 +100,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
 
   private static func name(of path: String) -> String { path == "-" ? "standard input" : path }
 
-  /// Checks a file, and records the result. Returns nil if the file was not checked.
+  /// Returns nil if the file was not checked.
   private func check(
     _ path: String, _ file: Ledger.Entry, against library: ObjectLibrary?, _ results: inout HistoryResults
   ) -> HistoryReport? {

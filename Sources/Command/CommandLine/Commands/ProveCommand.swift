@@ -103,7 +103,6 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     try ledger.status.exitUnlessSuccess()
   }
 
-  /// Proves the model for each combination of constants, and records each outcome under `file`.
   private func prove(_ combinations: [ConstantValues], in file: Ledger.Entry, _ recorder: [any Recorder]) async throws {
     let settings = combinations.map { $0.map { "\($0.name)=\($0.value)" } }
     let entries = settings.map { file.open(.model, $0.joined(separator: ", ")) }

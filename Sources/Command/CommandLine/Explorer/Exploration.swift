@@ -25,7 +25,6 @@ struct Exploration: Sendable {
     return name
   }
 
-  /// All models of the file with their constants, and the chosen one.
   var models: JSON {
     let all = allModels.map { model -> JSON in
       let pairs = model.allConstants.map { [$0.key, $0.value.string ?? $0.value.description] }
@@ -38,7 +37,6 @@ struct Exploration: Sendable {
   var path: String { chosen.runner.file.path }
   var modelName: String { chosen.model.name }
 
-  /// Carries out a request, and returns the state that the execution has reached.
   func look(_ request: Request.Exploring) async throws -> ExplorationReport {
     let searches = request.property != nil || request.condition != nil
     let limit = searches ? .milliseconds(request.timeoutMilliseconds) + Self.patience : Self.patience
@@ -65,7 +63,6 @@ struct Exploration: Sendable {
     )
   }
 
-  /// Explains why an action is not enabled, or why a property is false, at the end of an execution.
   func explain(_ name: String, at token: String) async throws -> ExplanationReport {
     let explaining = Request.Explaining(code: try await chosen.code(), name: name, token: token)
     let events = try await chosen.built(.optimized).ask(

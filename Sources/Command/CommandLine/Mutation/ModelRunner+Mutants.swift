@@ -2,8 +2,6 @@ import DistCheckDriver
 import Foundation
 
 extension ModelRunner {
-  /// Builds one program that contains every mutant that compiles. Returns the program, and those mutants with their
-  /// numbers.
   func program(
     with mutants: [Mutant], in trees: [SyntaxTree]
   ) async throws -> (program: URL, mutants: [(number: Int, mutant: Mutant)]) {

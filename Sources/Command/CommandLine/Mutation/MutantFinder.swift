@@ -7,7 +7,6 @@ import DistCheckReporting
 struct MutantFinder {
   private let trees: [SyntaxTree]
   private let namedParameters: [NamedParameters]
-  /// The index of the tree that is being visited.
   private var part: Int = 0
   private var mutants: [Mutant] = []
   private var known: Set<[String]> = []
@@ -149,7 +148,6 @@ struct MutantFinder {
     addNegation(of: condition, scope)
   }
 
-  /// Adds mutants that keep only one operand of `&&` or `||`, and mutants that negate each operand.
   private mutating func addOperands(_ node: JSON, _ scope: String) {
     let operands = node.arguments
     guard operands.count == 2 else { return }
@@ -212,7 +210,6 @@ struct MutantFinder {
 
   // MARK: Statements
 
-  /// Adds a mutant that omits a statement, if the statement changes something.
   private mutating func addOmission(_ statement: JSON, _ scope: String) {
     let isResult = statement.kind == "return_stmt" && statement.isImplicit
     let expression = (isResult ? statement["result"] : statement).written

@@ -20,7 +20,6 @@ struct MutantTrial {
     static let unasked = Budget(states: MutantTrial.maxStates)
   }
 
-  /// The state limit for a model that the user has not named.
   static let maxStates = 50_000
 
   /// - Parameter isChosen: Whether the user has named the models.

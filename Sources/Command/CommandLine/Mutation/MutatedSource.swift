@@ -80,7 +80,6 @@ struct MutatedSource {
 /// The code that combines the versions of one site.
 private struct Frame {
   var start: String
-  /// Returns the code for one mutant, which is active if the condition is true.
   var version: (_ condition: String, _ text: String) -> String
   /// The code between the last mutant and the original text.
   var original: String

@@ -78,7 +78,6 @@ extension JSON {
     return node
   }
 
-  /// The name of an operator or of a member.
   var declarationName: String? { self["decl"]["base_name"].string }
 
   var arguments: [JSON] { self["args"]["args"].array.map { $0["expr"].written } }

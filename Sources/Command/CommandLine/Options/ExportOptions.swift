@@ -48,7 +48,6 @@ struct ExportOptions: ParsableArguments {
     files.map { Setting($0.option, true) } + [Setting(.traceFormat, traceFormat), Setting(.problems, reports.problems)]
   }
 
-  /// Whether standard output is reserved for the counterexample.
   var takesOutput: Bool { traceFormat != nil && traceTo == nil }
 
   /// Whether traces are used for anything other than the usual text output.

@@ -47,7 +47,6 @@ struct Setting {
 extension [Setting] {
   func with(_ trait: Setting.Trait) -> Self { filter { $0.traits.contains(trait) } }
 
-  /// The name of the first of these options that is given.
   subscript(options: OptionName...) -> String? { options.lazy.map(setting).first(where: \.isGiven)?.name }
 
   /// The option's name and value if `isMet` is true and the option is given, and otherwise nil.

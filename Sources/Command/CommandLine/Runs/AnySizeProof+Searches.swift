@@ -79,7 +79,6 @@ extension AnySizeProof {
     try await sample(at: sizes, .optimized, searchSeconds: max(2, Int((deadline - .now) / .seconds(8))))
   }
 
-  /// Records the result of a sample's search, and compares the formulas with the sample.
   func take(_ sample: Sample, _ violated: ProofReport?) throws {
     sampled[.unoptimized, default: []].insert(symbolicPart(of: sample.sizes))
     if let violated { violation = (sample.sizes, violated) }

@@ -133,7 +133,6 @@ final class AnySizeProof {
     return system.pinnedConstants.contains { written[$0] != sample.json["constants"][$0] }
   }
 
-  /// Alternates between induction and lemma inference, until there is a proof, a violation or nothing left to try.
   private func decide(expectingViolation: Bool) async throws -> ProofReport {
     let goals = system.claims.filter { $0.kind == .property }
     try requireProvable(goals)
@@ -237,7 +236,6 @@ final class AnySizeProof {
     return lemmas.contains { !known.contains($0.name) }
   }
 
-  /// Reports the smallest violation if a search finds one, and otherwise why the proof has failed.
   private func reportWithoutProof(
     _ goals: [GenericSystem.Claim], _ induction: GenericInduction
   ) async throws -> ProofReport {

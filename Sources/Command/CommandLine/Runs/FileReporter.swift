@@ -21,8 +21,6 @@ final class FileReporter {
 
   // MARK: Listing the work
 
-  /// Registers one run of a model as pending work.
-  ///
   /// - Parameter number: Identifies the run among those of the file, so that shards can be merged.
   func plan(_ model: ModelRunner.Model, _ values: ConstantValues, number: Int) -> PlannedRun {
     let name = ([model.name] + values.map { "\($0.name)=\($0.value)" }).joined(separator: ", ")
@@ -84,8 +82,6 @@ final class FileReporter {
     record(notChecked(error, run), of: run)
   }
 
-  /// Finishes the file's output, and lists the models whose error was not printed because an earlier model had the same
-  /// error.
   func finish() {
     for case let summary as SummaryRecorder in recorders { summary.endFile() }
     for (_, models) in errors where models.count > 1 {
@@ -103,7 +99,6 @@ final class FileReporter {
 
 struct PlannedRun {
   let model: ModelRunner.Model
-  /// The constants that `-D` sets.
   let values: ConstantValues
   let entry: Ledger.Entry
 }

@@ -3,7 +3,6 @@ import DistCheckExports
 import DistCheckReporting
 
 extension Ledger {
-  /// Finishes the output of a run, and reports on standard error any work that was not done.
   func endOutput(_ recorders: [any Recorder]) {
     recorders.record(ending)
 

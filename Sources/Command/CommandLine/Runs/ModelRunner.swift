@@ -49,7 +49,6 @@ struct ModelRunner: Sendable {
 
   var file: SpecificationFile { builds.file }
 
-  /// The build that lists the models.
   var firstBuild: Build { Build(kind, scope: firstType.map(Build.Scope.only) ?? .all) }
 
   /// The scope of the optimised build that searches a model. Any build can search one that is declared with `small:`.
@@ -87,7 +86,6 @@ struct ModelRunner: Sendable {
     return models
   }
 
-  /// Whether there is at least one model, and none failed while it was being listed.
   static func isFlawless(_ models: [Model]) -> Bool { !models.isEmpty && models.allSatisfy { $0.failure == nil } }
 
   /// The models with the given names. Without names, this returns all models, or only the first if constants are set.
@@ -102,7 +100,6 @@ struct ModelRunner: Sendable {
 
   // MARK: Running
 
-  /// Applies constants to a model, and compiles it unless that build is cached.
   func configure(
     _ model: Model, _ values: ConstantValues, _ kind: Build.Kind? = nil, _ manner: Builds.Manner = .shown
   ) async throws -> CompiledModel {
@@ -183,7 +180,6 @@ struct ModelRunner: Sendable {
     return answer.flatMap { $0.ending == .done ? ($0.events, $0.printed) : nil }
   }
 
-  /// Converts a program's failure to an error, including the line in the specification if it is known.
   func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
     // A line in a file of the library would not help the user.
     let companion = companions.path(ofFailing: failure.file)
@@ -226,8 +222,6 @@ struct ModelRunner: Sendable {
 
   // MARK: Text
 
-  /// The command that replays an execution.
-  ///
   /// - Parameter model: The model to pass as `--model` alongside `--from`. It is needed because a scenario's steps can
   ///   be run in any model.
   func replayCommand(_ constants: [String], _ companions: [String], _ token: String, model: String? = nil)
@@ -258,7 +252,6 @@ struct CompiledModel: Sendable {
     try await runner.with(kind).configure(model, values, kind, manner)
   }
 
-  /// The path of the model's LLVM IR.
   func code(_ manner: Builds.Manner = .shown) async throws -> String {
     try await built(.ir, manner).program.path
   }

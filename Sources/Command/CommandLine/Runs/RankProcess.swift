@@ -116,7 +116,6 @@ final class RankProcess: @unchecked Sendable {
     return nil
   }
 
-  /// Waits for the process, and returns the error that explains why it gave no answer.
   private func ending() async -> CommandError {
     let isDone = Membership.stage.withLock { $0 == .represented }
     let status = await wait()

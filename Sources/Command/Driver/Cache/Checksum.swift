@@ -4,7 +4,6 @@ import Foundation
 
 /// 64-bit hashes for detecting damage and for naming files. They do not protect against forgery.
 package enum Checksum {
-  /// A checksum that is fast enough for megabytes of data.
   static func ofFile(_ data: Data) -> UInt64 { data.withUnsafeBytes { cc_checksum($0.baseAddress, $0.count) } }
 
   /// A hash of a short text, written with digits and letters so that it can be part of a file name.

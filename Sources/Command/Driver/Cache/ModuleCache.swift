@@ -3,14 +3,12 @@ import Foundation
 
 /// The folder in which the Swift compiler keeps the C modules that it has compiled. Without one, nothing compiles.
 enum ModuleCache {
-  /// The name of the folder in distcheck's cache that replaces the compiler's default.
   static let folderName: String = ".modules"
 
   /// Whether the compiler can write to its default folder. It cannot under `docker run --user`, for example.
   static let isDefaultUsable: Bool = defaultPath.map(canBeWritten) ?? false
 
-  /// The path of the compiler's default module cache, according to its rules on Linux. Nil if the environment names no
-  /// absolute path.
+  /// Follows the compiler's rules on Linux. Nil if the environment names no absolute path.
   private static var defaultPath: String? {
     let environment = ProcessInfo.processInfo.environment
     if let path = environment["CLANG_MODULE_CACHE_PATH"] { return path.hasPrefix("/") ? path : nil }

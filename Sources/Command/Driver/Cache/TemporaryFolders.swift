@@ -56,7 +56,6 @@ package enum PrivateFolder {
     return file
   }
 
-  /// This is called before the command exits.
   package static func removeAll() {
     made.withLock { made in
       for folder in made { try? FileManager.default.removeItem(at: folder) }

@@ -76,7 +76,6 @@ struct Answer: Sendable {
   var goal: [Bool] { labels.goal ?? loaded.has(.stopped) }
   private var goalOrUnknown: [Bool] { zip(goal, loaded.has(LoadedModel.unknown)).map { $0 || $1 } }
 
-  /// The points in time at which a distribution is evaluated.
   var times: [Fraction] {
     let limit = question.bound.flatMap { Fraction(text: $0) } ?? 0
     return Question.times(upTo: loaded.isContinuous ? limit : Fraction(steps), isContinuous: loaded.isContinuous)

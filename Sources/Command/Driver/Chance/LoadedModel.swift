@@ -22,7 +22,6 @@ struct LoadedModel: Sendable {
   let fairness: FairChoices?
   private(set) var labels: [Labels] = []
   private let marks: [MarkovFile.Marks]
-  /// All flags that are set on at least one state.
   let allMarks: MarkovFile.Marks
   let hasChoices: Bool
   /// Whether a weight is so small or so large that bounds on rounding errors would not hold.
@@ -95,7 +94,6 @@ struct LoadedModel: Sendable {
     return reward
   }
 
-  /// The time that each choice takes.
   var time: Rewards {
     var time = reward(Rewards(NumberTable.one, in: model), butIn: .instantaneous, NumberTable.zero)
     // In a state where only faults are enabled, the last choice is a self-loop that stands for "no fault happens".

@@ -156,8 +156,6 @@ package struct QuantitySolver: Sendable {
     return questions.indices.map { index in zip(tasks, answers).compactMap { $0.index == index ? $1 : nil } }
   }
 
-  /// Adds the decisions and most probable paths of schedulers, for each quantity that the user asked about or that
-  /// violates its bounds.
   private func addSchedules(
     to quantities: inout [Quantity], _ answers: [[Answer]], _ report: Report, _ given: Request.Check,
     _ ask: (Request.Check) async throws -> Report?

@@ -16,7 +16,7 @@ package final class Builds: Sendable {
   }
 
   private struct State {
-    /// The compilation task of each build. A task returns nil if it is cancelled.
+    /// A task returns nil if it is cancelled.
     var tasks: [Build: Task<SpecificationCompiler.Outcome?, Never>] = [:]
     var printed: Set<String> = []
     /// The LLVM IR of the latest optimised build of each scope. It is kept so that a guard filter or a proof does not have

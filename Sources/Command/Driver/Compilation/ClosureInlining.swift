@@ -89,7 +89,6 @@ struct ClosureInlining {
     return symbol.isLoopOfAction || symbol.isPartOfOn ? Self.inliningCalls(in: function, of: " %") : String(function)
   }
 
-  /// Rewrites a forwarder to name the functions that its context is known to contain.
   private func naming(_ functions: [Substring: Substring], in forwarder: Substring) -> String {
     let context = LLVMIR.arguments(of: LLVMIR.head(of: forwarder)).last { $0.hasSyntax(" swiftself ") }
     guard !functions.isEmpty, let context = context.flatMap({ LLVMIR.names(in: $0).last }) else {
@@ -106,8 +105,6 @@ struct ClosureInlining {
     }.joined(separator: "\n")
   }
 
-  /// Marks calls as `alwaysinline`.
-  ///
   /// - Parameter called: The start of the callee, which follows the result type.
   static func inliningCalls(in function: Substring, of called: StaticString) -> String {
     guard function.has(" call swiftcc ") else { return String(function) }

@@ -249,7 +249,6 @@ extension SourceTokens {
     occurrences(of: name).contains { ["struct", "enum", "class", "typealias", "func"].contains(self[$0 - 1]) }
   }
 
-  /// The last token of the trailing closures after a closing parenthesis.
   func endOfClosures(after close: Int) -> Int {
     guard self[close + 1] == "{", var end = partners[close + 1] else { return close }
     while self[end + 2] == ":", self[end + 3] == "{", let next = partners[end + 3] { end = next }

@@ -11,7 +11,6 @@ extension CompilerAdvice {
     }
   }
 
-  /// Maps patterns in compiler messages to functions that look for the cause in the source.
   static var examinations: KeyValuePairs<Regex<Substring>, (CompilerMessage) -> Advice?> {
     [
       /: '\w+' is a 'let' constant/: changeOfParameter,

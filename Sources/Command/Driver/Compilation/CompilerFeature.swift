@@ -16,7 +16,6 @@ package struct CompilerFeature: Sendable {
     self.works = works
   }
 
-  /// Writes a specification with one action to a temporary file.
   package static func example(state: String, action: String) throws -> Builds {
     let source = """
       import DistCheck

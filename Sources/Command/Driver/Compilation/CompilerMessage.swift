@@ -4,7 +4,6 @@
 struct CompilerMessage {
   let text: Substring
   let code: SourceTokens
-  /// The token that the compiler points at.
   let index: Int
 
   var quoted: [Substring] { text.matches(of: /'([^']*)'/).map(\.1) }

@@ -34,13 +34,12 @@ package enum CompilerStage: String, CaseIterable, Sendable {
 /// Finds the stages that do not work with a compiler, by running the command on a small model with a known result. It
 /// also tests each `CompilerFeature` before the feature is used.
 package struct CompilerTrial: Sendable {
-  /// The compilers with which all tests have passed.
   package static let testedVersions: [String] = ["Swift version 6.3.1 (swift-6.3.1-RELEASE)"]
 
   /// The target triple on which all tests have passed. The same compiler generates different code for other processors.
   package static let testedTarget: String = "x86_64-unknown-linux-gnu"
 
-  /// The environment variable that lists the compilation stages to turn off. If it is set, the compiler is not tested.
+  /// If this environment variable is set, it lists the stages to turn off, and the compiler is not tested.
   private static let variable: String = "DISTCHECK_WITHOUT_STAGES"
   static let given: Set<CompilerStage>? = ProcessInfo.processInfo.environment[variable].map(stages)
   private static let isRunning: Atomic<Bool> = Atomic(false)

@@ -32,8 +32,6 @@ struct CopyRemoval {
   /// and most are long and only set up actions.
   private let isWorthFullAnalysis: Bool
 
-  /// Removes the copies from all functions of a module.
-  ///
   /// - Parameter text: The IR after LLVM has optimised it, including the attributes that LLVM inferred for arguments.
   static func apply(to text: String) -> String {
     var heads: [Substring: Substring] = [:]
@@ -91,16 +89,12 @@ struct CopyRemoval {
     return again.withoutCopies()
   }
 
-  /// Removes each of the given local variables that only holds a copy.
-  ///
   /// - Parameter isAnywhere: Whether the copy may come from any memory, and not only from a fixed offset in a read-only
   ///   argument.
   private mutating func removeCopies(among variables: [Int], isAnywhere: Bool) -> Bool {
     variables.count { lines[$0].hasSyntax(" = alloca ") && removeCopy(at: $0, isAnywhere: isAnywhere) } > 0
   }
 
-  /// Tries to remove a local variable that only holds a copy.
-  ///
   /// - Parameter number: The number of the IR line that allocates the variable.
   private mutating func removeCopy(at number: Int, isAnywhere: Bool) -> Bool {
     let variable = LLVMIR.names(in: lines[number])[0]

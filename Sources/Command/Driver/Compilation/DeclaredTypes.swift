@@ -25,13 +25,11 @@ struct DeclaredTypes {
   }
 
   private var declarations: [Declaration] = []
-  /// The conformances that extensions declare.
   private var extensions: [Declaration] = []
   private var variables: [String: [Typing]] = [:]
   /// The names that the default of a field can refer to: enum cases, and static or global constants and functions.
   private var constants: [String: [Typing]] = [:]
 
-  /// The words at which a scope or a declaration begins or ends.
   private static let keywords: Set<String> = [
     "{", "}", "actor", "case", "class", "enum", "extension", "func", "let", "struct", "typealias", "var",
   ]

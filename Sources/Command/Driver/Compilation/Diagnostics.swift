@@ -1,7 +1,6 @@
 import DistCheckReporting
 
 enum Diagnostics {
-  /// Text that identifies the type checker's error for an expression that is too complex.
   private static let tooComplex: String = "in reasonable time"
 
   static func hasSyntaxError(_ text: String) -> Bool {

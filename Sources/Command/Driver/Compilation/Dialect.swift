@@ -71,8 +71,7 @@ struct Dialect: OptionSet, Hashable, Sendable {
     ("Volatile", "ValueVolatile"), ("Packet", "ValuePacket"), ("LogMapping", "ValueLogMapping"),
   ]
 
-  /// The source code of a map type's conformance to `Sequence`. The key-value pairs have no labels, so that
-  /// `map.contains { $0.key == k }` still refers to a field of the values.
+  /// The key-value pairs have no labels, so that `map.contains { $0.key == k }` still refers to a field of the values.
   private static func sequenceConformance(of type: String) -> String {
     """
     extension DistCheck.\(type): @retroactive Swift.Sequence {

@@ -4,7 +4,6 @@
 /// sees a second name in such extensions, which stands for the struct behind the alias. That name is as long as the
 /// first, so that no position in the source moves. Sources that Swift accepts have no such extension, and stay unchanged.
 struct ExtendedAliases {
-  /// The struct behind each alias.
   private var targets: [String: String] = [:]
   private let codes: [SourceTokens]
 

@@ -2,7 +2,7 @@ import Foundation
 
 /// Helpers for the textual form of an LLVM module (LLVM Language Reference Manual).
 enum LLVMIR {
-  /// The quote that encloses a name with unusual characters. A quote inside the name is escaped.
+  /// A quote inside a quoted name is escaped.
   fileprivate static let quote = UInt8(ascii: "\"")
 
   /// Replaces each function in the text, from just after the word `define` to the closing brace.
@@ -32,7 +32,6 @@ enum LLVMIR {
     function.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(Substring.init)
   }
 
-  /// The first line of a function: its name, arguments and attributes.
   static func head(of function: Substring) -> Substring {
     function[..<(function.utf8.firstIndex(of: UInt8(ascii: "\n")) ?? function.endIndex)]
   }

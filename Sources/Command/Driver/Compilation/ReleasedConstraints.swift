@@ -98,7 +98,6 @@ struct ReleasedConstraints {
     return text
   }
 
-  /// Generic parameters with the constraints that they have today.
   private static func relaxed(_ parameters: String) -> String {
     parents.reduce(parameters.replacing(": BitwiseCopyable", with: "")) {
       $0.replacing("DistCheck.\($1.key)", with: "DistCheck.\($1.value)")

@@ -18,8 +18,7 @@ package struct SavedFiles: Equatable {
     }
   }
 
-  /// A string that changes when any modification time changes. The entries are sorted, because a dictionary's order is
-  /// arbitrary.
+  /// The entries are sorted, because a dictionary's order is arbitrary.
   package var version: String {
     times.sorted { $0.key < $1.key }.map { "\($0.value.timeIntervalSince1970)" }.joined(separator: " ")
   }

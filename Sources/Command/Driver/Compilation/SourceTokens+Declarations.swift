@@ -45,7 +45,6 @@ extension SourceTokens {
 
   var extensions: [Range<Int>] { declarations(with: "extension") }
 
-  /// The tokens in the body of a declaration that are outside any nested braces and parentheses.
   private func body(of declaration: Range<Int>) -> [Int] {
     guard let brace = partners[declaration.upperBound] else { return [] }
     return Array(sequence(first: brace + 1) { max($0, partners[$0] ?? $0) + 1 }.prefix { $0 < declaration.upperBound })
@@ -56,7 +55,6 @@ extension SourceTokens {
       .map { self[$0] }
   }
 
-  /// Whether an extension declares an initialiser, a subscript or an operator.
   func hasUnnamedMember(in declaration: Range<Int>) -> Bool {
     body(of: declaration).contains {
       ["init", "subscript"].contains(self[$0]) || self[$0] == "func" && !isWord($0 + 1)

@@ -41,7 +41,6 @@ struct SourceTokens {
 
   func line(of index: Int) -> Int { lineStarts.count { $0 <= tokens[index].offset } }
 
-  /// The index of the token at a position in a compiler message.
   func index(line: Int, column: Int) -> Int? {
     guard lineStarts.indices.contains(line - 1) else { return nil }
     return tokens.lastIndex { $0.offset < lineStarts[line - 1] + column }
@@ -86,7 +85,6 @@ struct SourceTokens {
     }
   }
 
-  /// Whether a closure is the guard of an action, which a `then:` closure follows.
   func isGuard(_ brace: Int) -> Bool {
     guard let end = partners[brace], self[end + 1] == "then" else { return false }
     return ["Action", "On", "Line", "Receive"].contains(callee(ofClosure: brace))

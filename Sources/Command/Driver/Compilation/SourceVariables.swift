@@ -64,7 +64,6 @@ struct SourceVariables {
 
   func line(of declaration: Declaration) -> Int { code.line(of: declaration.index) }
 
-  /// The name of the type that is declared or extended directly before a brace.
   private func typeName(inHeader header: Range<Int>) -> String? {
     guard let keyword = header.last(where: { Self.typeKeywords.contains(code[$0]) }),
       !(keyword..<header.upperBound).contains(where: { ["func", "var", "init"].contains(code[$0]) })

@@ -11,7 +11,6 @@ struct SpecificationCompiler: Sendable {
   var role = ChildProcess.Role.disposable
   /// Called with the LLVM IR of an optimised build, before LLVM processes it.
   var receiveIR: @Sendable (String) -> Void = { _ in }
-  /// Called if a build is not in the cache.
   var willCompile: @Sendable () -> Void = {}
   /// The LLVM IR from a recent optimised build, if any. Reusing it saves a run of the compiler.
   var knownIR: String?
@@ -235,7 +234,6 @@ struct SpecificationCompiler: Sendable {
 
   // MARK: Compiling
 
-  /// The name of the specification's module, and the paths of the modules that it imports.
   private var moduleArguments: [String] {
     ["-module-name", "CheckedSpecification"] + modules.compilerFlags + toolchain.library.compilerFlags
       + moduleCacheArguments
@@ -390,8 +388,6 @@ struct SpecificationCompiler: Sendable {
 
   // MARK: Linking
 
-  /// The compiler's arguments for linking a specification with the library.
-  ///
   /// - Parameter library: The result of `sharedLibrary`, or nil to link a copy of the library into the program.
   func linkArguments(sharing library: URL? = nil) -> [String] {
     let linker = toolchain.usesLLD ? ["-use-ld=lld", "-Xlinker", "--build-id=none"] : []

@@ -29,18 +29,15 @@ package struct SpecificationFile: Sendable {
       .compactMap { try? $0.get() }
   }
 
-  /// The log mapping, if one is compiled with the specification.
   package private(set) var mapping: Declaration?
 
   /// The type that histories are checked against, if the file is compiled for `distcheck history --object`.
   package private(set) var object: Declaration?
 
-  /// The path of the main file, as the user wrote it.
   package var path: String { file.path }
   package var source: String { file.source }
   package var url: URL { file.url }
   package var sources: [SourceFile] { [file] + companions }
-  /// The main file and its continuations.
   package var parts: [SourceFile] { [file] + continuations }
 
   package var joinedSource: String {
@@ -282,7 +279,6 @@ package struct SpecificationFile: Sendable {
     return parameters.map { $0.joined(separator: " ") }
   }
 
-  /// Reads a struct's conformances up to its opening brace, and returns whether they include one of the protocols.
   private static func conforms(
     to protocols: [StaticString], _ scanner: inout SourceScanner, _ token: inout SourceScanner.Token?
   ) -> Bool {

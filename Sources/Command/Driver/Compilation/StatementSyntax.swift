@@ -63,7 +63,6 @@ struct StatementSyntax {
   private struct Tokens {
     var texts: [String] = []
     var ends: [Int] = []
-    /// Maps the index of each opening bracket to the index of its closing bracket.
     var closers: [Int: Int] = [:]
     var declaredNames: [String] = []
 

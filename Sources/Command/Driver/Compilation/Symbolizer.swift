@@ -9,7 +9,6 @@ package struct Symbolizer {
   var toolchain: Toolchain
   var modules: ImportedModules
 
-  /// Adds the source line to an evaluation error. For a trap, it also adds the reason.
   package func locate(_ fault: Report.Fault, in program: URL, of file: SpecificationFile) async -> Report.Fault {
     var fault = fault
     var frames = await symbols(of: fault.frames, in: program).flatMap { $0 }

@@ -5,7 +5,6 @@ import Synchronization
 
 /// The installed Swift compiler, and the parts of distcheck that a specification is compiled against.
 package struct Toolchain: Sendable {
-  /// The location of `swiftc`, as found on PATH.
   package var compiler: URL
   let library: CompiledLibrary
   /// The clang that optimises the LLVM IR of a specification; nil if Swift does all optimisation.
@@ -98,7 +97,6 @@ package struct Toolchain: Sendable {
       .first { FileManager.default.isExecutableFile(atPath: $0.path) }
   }
 
-  /// Finds a tool in the compiler's toolchain.
   package func companion(_ name: String) -> URL? {
     let file = compiler.resolvingSymlinksInPath().deletingLastPathComponent().appending(path: name)
     return FileManager.default.isExecutableFile(atPath: file.path) ? file : nil

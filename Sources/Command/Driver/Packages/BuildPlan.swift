@@ -112,7 +112,7 @@ struct BuildPlan {
 
   func sources(of name: String) -> [String] { list("inputs", ofModule: name).filter(SwiftPackage.isSource) }
 
-  /// The folders with the headers of a C target. Empty for a Swift target.
+  /// Empty for a Swift target.
   func headerFolders(of name: String) -> [String] {
     modules[name]?.swiftModule == nil ? Self.values(of: "-I", in: list("args", ofModule: name)).withoutRepeats : []
   }

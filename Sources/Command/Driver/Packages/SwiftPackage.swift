@@ -3,7 +3,6 @@ import Foundation
 
 /// The SwiftPM package around a specification that imports modules of the package, or of its dependencies.
 struct SwiftPackage: Sendable {
-  /// The folder that contains Package.swift.
   let root: String
   /// The imported modules that belong neither to distcheck nor to the toolchain.
   let imports: [String]
@@ -105,7 +104,6 @@ struct SwiftPackage: Sendable {
     + ["-Xfrontend", "-experimental-serialize-debug-info"]
     + ["-Xllvm", "-enable-tail-merge=false", "-Xllvm", "-sink-common-insts=false"]
 
-  /// - Returns: The plan that SwiftPM has followed.
   private func swiftBuild(_ task: [String]) throws(CommandError) -> BuildPlan {
     // Prefer the `swift` next to the compiler, without resolving symbolic links. A version manager decides which tool
     // to run from the name of the link.

@@ -16,7 +16,7 @@ package final class PipedProcess {
   /// The pipe to the process's standard input. It is released once all input is written, which closes it unless the
   /// caller has kept a reference.
   package private(set) var input: Descriptor?
-  /// The pipe from the process's standard output, or nil once the stream has ended.
+  /// Nil once the stream has ended.
   private var output: Descriptor?
   private var errors: Descriptor?
   private var unsent: ArraySlice<UInt8>

@@ -9,7 +9,6 @@
 ///
 /// An instruction or a callee that is not known to be harmless ends the trace.
 struct TracedFunction {
-  /// The functions whose instrumented copies this function calls.
   private(set) var callees: [Substring] = []
   private let symbols: ModuleSymbols
   private let head: Substring

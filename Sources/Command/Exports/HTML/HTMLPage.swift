@@ -180,7 +180,6 @@ public struct HTMLPage {
 }
 
 extension ModelRun {
-  /// The CSS class of the status.
   fileprivate var kind: String {
     status == .notChecked ? "not-checked" : status.rawValue + (failsAsExpected ? " expected" : "")
   }

@@ -35,8 +35,6 @@ package enum TimelinePage {
     return page(title: title, body: body)
   }
 
-  /// The page for the histories of a run.
-  ///
   /// - Parameter sections: The markup for each history that was checked.
   package static func text(of run: Run, sections: [String]) -> String {
     let errors = run.models.filter { $0.status == .notChecked }.map { "<h1>\($0.verdict.escapedForMarkup)</h1>" }

@@ -12,7 +12,6 @@ struct FilePlan: ReflectedCodable {
     var skipped: String?
   }
 
-  /// The number of the file in its job.
   var file: Int
   var path: String
   var models: [Model]

@@ -5,8 +5,6 @@ extension FileResults {
   /// If a file has more models than this, only those that need attention or have quantities are listed.
   private static let maxListedModels: Int = 5
 
-  /// The summary of the file: first the properties, then the models, and then the limits on the verdicts.
-  ///
   /// - Parameter counts: The numbers of skipped models, or nil if a later line will show them.
   func text(_ style: Style, columns: Int, counts: Ledger.Counts?) -> [String] {
     func paragraph(_ sentences: [String], _ color: (String) -> String = { $0 }) -> [String] {

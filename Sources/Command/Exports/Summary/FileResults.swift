@@ -23,11 +23,11 @@ package struct FileResults {
 
   package struct Model {
     package var name: String
-    /// The model's report, or nil if the model could not be checked.
+    /// Nil if the model could not be checked.
     package var report: Report?
     package var context: RunEvent.Context
     var constants: [JSON.Member]
-    /// The ledger entry with the outcomes of the model's properties. Nil if the model could not be checked.
+    /// Nil if the model could not be checked.
     var entry: Ledger.Entry?
     private var isInterrupted = false
 

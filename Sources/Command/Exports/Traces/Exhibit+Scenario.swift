@@ -1,7 +1,6 @@
 import DistCheckReporting
 
 extension Exhibit {
-  /// The execution as Swift source to paste among the models.
   var scenario: [String] {
     var lines = ["Scenario(\("\(model), step by step".swiftLiteral), \(trace.declaration ?? "<#specification#>")) {"]
     lines += trace.earlierSteps.map { "  \($0.swiftLiteral)" }

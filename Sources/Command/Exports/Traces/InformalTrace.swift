@@ -95,7 +95,7 @@ struct InformalTrace {
     members.map { JSON.Member(key: name($0.key), value: typed($0.value, fields[$0.key])) }
   }
 
-  /// Escapes a name that begins with `#`, since the format reserves such names.
+  /// The format reserves names that begin with `#`.
   private static func unreserved(_ name: String) -> String { name.utf8.first == UInt8(ascii: "#") ? "_\(name)" : name }
 
   private static func pythonName(_ name: String) -> String {

@@ -36,7 +36,6 @@ struct TraceListing {
     return step.notes + step.changes.map { $0.text(.plain) }
   }
 
-  /// The trace as a Graphviz graph: a path of states, with a back edge if the trace is a lasso.
   var dot: [String] {
     func quoted(_ lines: [String]) -> String {
       let text = lines.map { $0.visible().escapedForDOT }

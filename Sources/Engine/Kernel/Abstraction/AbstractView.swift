@@ -11,7 +11,6 @@ package struct AbstractView {
     self.represent = represent
   }
 
-  /// The system whose states are the representatives.
   package func applied(to system: TransitionSystem) -> TransitionSystem {
     var viewed = system.changingSuccessors(represent)
     viewed.initialStates = system.initialStates.map { representative(of: $0, system) }

@@ -39,7 +39,6 @@ package enum ErasureLesson {
   case learned
   /// An action has read a ghost field.
   case misuse(String)
-  /// The error was not caused by reading an erased value.
   case unrelated
 }
 

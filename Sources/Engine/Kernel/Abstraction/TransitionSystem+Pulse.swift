@@ -55,7 +55,6 @@ extension Packing {
     }
   }
 
-  /// Whether an enabled instance changes a state.
   fileprivate func changes(_ state: UnsafePointer<UInt64>, _ expand: ActionTable.Expand, _ ordinal: Int) -> Bool {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: stateWords + 1) { memory in
       let successor = memory.baseAddress!

@@ -55,7 +55,6 @@ package struct Draws {
     return Int(truncatingIfNeeded: option)
   }
 
-  /// Multiplies the probability of the current outcome by a fraction.
   @inlinable @inline(__always)
   package func weigh(_ numerator: Int, _ denominator: Int) {
     let top = own.pointee.weight.numerator.multipliedReportingOverflow(by: Int64(numerator))

@@ -10,7 +10,7 @@ struct Release0_4_0: ReleaseAdapter {
     lacksCorrectionMark(checkpoint) && rebuilt(system) != nil
   }
 
-  /// The system with the actions that the release built, or nil if they are the same as today's.
+  /// Returns nil if the release built the same actions as today's.
   private func rebuilt(_ system: TransitionSystem) -> TransitionSystem? {
     let differs = system.actions.contains {
       $0.isCrashBeforeReply || $0.compatibility.requestedExpiryFairness?.strength != nil

@@ -16,7 +16,7 @@ struct Release0_4_1: ReleaseAdapter {
     lacksCorrectionMark(checkpoint) && (system.compatibility.hasCorrectedHandlers || rebuilt(system) != nil)
   }
 
-  /// The system with the actions that the release built, or nil if they are the same as today's.
+  /// Returns nil if the release built the same actions as today's.
   private func rebuilt(_ system: TransitionSystem) -> TransitionSystem? {
     let differs = system.actions.contains {
       $0.compatibility.isAddedCrash || $0.compatibility.fairnessWithoutAlias != nil

@@ -53,7 +53,6 @@ package struct GuardFilter: Sendable {
 
   package init(inputWords: Int) { self.inputWords = inputWords }
 
-  /// Stops filtering an action, so that all its instances run.
   package mutating func leaveOut(action: Int) {
     actions[action] = Action()
     skips.removeAll { $0.action == action }

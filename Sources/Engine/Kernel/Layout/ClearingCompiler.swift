@@ -204,7 +204,6 @@ struct ClearingCompiler {
     return select
   }
 
-  /// Appends instructions that clear the bits outside a mask, up to eight bytes at a time.
   private mutating func emitKept(_ mask: [UInt8], at offset: Int) {
     var position = 0
     let width = [8, 4, 2, 1].first { $0 <= mask.count } ?? 1

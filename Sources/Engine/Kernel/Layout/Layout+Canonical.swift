@@ -38,7 +38,6 @@ extension Layout {
     }
   }
 
-  /// Copies the value aside, zeroes the original, and lets the body copy the significant bytes back.
   private func withoutPadding(_ address: UnsafeMutableRawPointer, _ body: (UnsafeMutableRawPointer) -> Void) {
     withUnsafeTemporaryAllocation(byteCount: max(size, 1), alignment: 16) { copy in
       copy.copyMemory(from: UnsafeRawBufferPointer(start: address, count: size))

@@ -99,7 +99,6 @@ public struct SearchOptions: Equatable, Sendable {
   package var mergesCalls: Bool = false
   /// Whether the search of a program with calls skips the states that an earlier state covers; see `Covering`.
   package var coversStates: Bool = false
-  /// When to build the guard filter (`--sieve`).
   package var guardFilterUse: ShortcutUse = .auto
   /// The file that holds the system's guard filter (`GuardFilter`), or will hold it once another process has built it.
   package var guardFilterFile: String?

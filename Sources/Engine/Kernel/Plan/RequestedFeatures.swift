@@ -1,6 +1,5 @@
 /// The features that the options and the model ask for. They are the only input of a `SearchPlan`.
 package struct RequestedFeatures: Equatable, Sendable {
-  /// The features to use if nothing rules them out.
   package private(set) var wanted: Set<SearchFeature> = []
   /// The wanted features that the user or the model has asked for explicitly. Only these can lead to a refusal.
   package private(set) var demanded: Set<SearchFeature> = []

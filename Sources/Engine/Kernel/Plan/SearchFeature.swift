@@ -25,7 +25,6 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
   /// The three reductions of `--reduce` that need an analysis of the compiled code.
   package static let reductions: [SearchFeature] = [.partialOrder, .deadFields, .deadMessages]
 
-  /// The name in reports and in the manual.
   package var title: String {
     switch self {
     case .faultBudget: "fault budget"

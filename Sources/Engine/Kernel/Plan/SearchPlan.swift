@@ -93,6 +93,5 @@ package struct PlanEntry: Equatable, Sendable {
     self.reason = reason
   }
 
-  /// A sentence that says why the feature is off; nil if it is on.
   package var note: String? { reason.map { "no \(feature), because \($0)" } }
 }

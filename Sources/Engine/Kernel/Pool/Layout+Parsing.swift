@@ -24,7 +24,6 @@ extension Layout {
     return true
   }
 
-  /// Calls `write` with zeroed memory for one value, and returns the resulting bytes.
   package func image<Failure>(_ write: (UnsafeMutableRawPointer) throws(Failure) -> Void) throws(Failure) -> [UInt8] {
     let memory = UnsafeMutableRawBufferPointer.allocate(byteCount: max(8, size), alignment: 16)
     defer { memory.deallocate() }

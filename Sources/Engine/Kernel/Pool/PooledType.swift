@@ -113,7 +113,6 @@ extension Layout {
 
   package var hasPooledValues: Bool { has(\.isPooled) }
 
-  /// The layouts of the elements of all pooled types in a value, at any depth.
   package var pooledElements: [Layout] { pooledTypes.flatMap { $0.type.tags.compactMap($0.type.element) } }
 
   /// Each pooled type that occurs in a value at any depth, with the path of its first field.

@@ -15,7 +15,6 @@ package final class PoolUsage: Sendable {
     _ = ce_take_added_bytes()
   }
 
-  /// Adds the size of the calling thread's new pool entries to the total.
   package func collect() {
     let added = ce_take_added_bytes()
     if added > 0 { bytes.add(added, ordering: .relaxed) }

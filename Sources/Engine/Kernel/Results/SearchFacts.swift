@@ -3,7 +3,6 @@
 /// Existing public properties remain stored properties of both types. Forwarding them to this struct would cause
 /// overlapping-access errors in code that reads one property while modifying another.
 package struct SearchFacts: Equatable, Sendable {
-  /// The decisions of the search's `SearchPlan`.
   package var plan: [PlanEntry] = []
   package var statistics: SearchStatistics = SearchStatistics()
   /// Whether `mayStop` was true in every explored state, so that the deadlock check could not have failed.

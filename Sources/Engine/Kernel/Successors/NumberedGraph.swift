@@ -31,7 +31,7 @@ package final class NumberedGraph {
     return added
   }
 
-  /// Returns the next state to expand and marks it as expanded, or returns nil if none is left.
+  /// Marks the state as expanded. Returns nil if none is left.
   package func takeNext() -> Int? {
     guard expanded < states.count else { return nil }
     expanded += 1

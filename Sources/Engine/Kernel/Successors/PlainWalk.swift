@@ -40,7 +40,6 @@ package final class PlainWalk {
     return states.withoutRepetitions
   }
 
-  /// Takes steps, and optionally evaluates everything that a search would evaluate on the way.
   package func take(steps: Int, evaluating evaluatesProperties: Bool, checksLiveness: Bool) {
     for _ in 0..<steps {
       let before = state

@@ -110,7 +110,6 @@ public struct ActionTable {
 }
 
 extension ActionTable {
-  /// The names by which a model, a formula or a scenario can refer to the action.
   package var names: [String] { alias.map { [name, $0] } ?? [name] }
 
   package var isCrashBeforeReply: Bool { crashName != nil }

@@ -106,7 +106,6 @@ public struct StepRelation: Sendable {
 }
 
 extension StepRelation.Condition {
-  /// Reads the condition's bits from a state, and returns them as an index into the truth table.
   package func index(in state: UnsafePointer<UInt64>) -> Int {
     var index = 0
     var shift = 0

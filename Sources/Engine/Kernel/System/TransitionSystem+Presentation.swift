@@ -19,7 +19,6 @@ extension TransitionSystem {
     package var remarks: [(location: SourceLocation, text: String)] = []
     package var omissions: [Omission] = []
     package var prefixes: UniquePrefixes = UniquePrefixes([])
-    /// Computed values that traces show alongside the state.
     package var views: [StateView] = []
     /// Recomputes the states of an execution with counters that keep growing instead of being renumbered. Returns nil
     /// if they grow too large. Set only if counters are renumbered.

@@ -2,7 +2,6 @@ extension TransitionSystem {
   /// What a search needs in order to explore fewer states than the system has. `SearchPlan` decides which parts it
   /// uses.
   package struct Reductions {
-    /// The dependencies between steps, for partial-order reduction.
     package var relation: StepRelation?
     /// The fields and messages that a reduced search takes out of the states that it stores.
     package var deadValues: DeadValues = DeadValues()

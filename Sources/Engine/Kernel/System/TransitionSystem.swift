@@ -44,7 +44,6 @@ public struct TransitionSystem {
   package var poolUsage: PoolUsage?
   /// Runs after a search. Nil if the caller of the search looks for hidden inputs itself.
   package var findHiddenInputs: ((HiddenInputs.Scope) -> HiddenInputs)?
-  /// The inputs of which the model checks only one value.
   package var fixedInputs: [FixedInput] = []
   package var renumber: ((UnsafeMutableRawPointer) -> Void)?
   /// The scenario or replay token whose last state replaces the specification's initial states, if any.

@@ -16,7 +16,6 @@ struct Conversation {
   private(set) var origins: [[Int?]] = [[]]
   private(set) var sentValues: [Value] = []
 
-  /// Adds the next step after the initial state.
   mutating func add(_ exchange: InteractionFinder.Exchange, fault: FaultKind?) {
     origins.append([])
     var interaction = Interaction()

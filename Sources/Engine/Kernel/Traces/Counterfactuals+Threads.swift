@@ -26,7 +26,6 @@ extension Counterfactuals {
     } + servers
   }
 
-  /// Says where a thread is: `client[c0] is at "read"`.
   func position(of thread: Part, assertion: String? = nil) -> String {
     let line = line(of: thread)
     if ["done", "crashed"].contains(line) { return "\(thread.threadName) has \(line == "done" ? "finished" : line)" }
@@ -41,7 +40,6 @@ extension Counterfactuals {
     system.actions.enumerated().filter { $1.actor != nil && !$1.isAlwaysFault && !$1.isImplicit }.map(\.offset)
   }
 
-  /// Explains the actions without a program counter, such as a `Serve`, that are blocked by their guards.
   private func blockedServers() -> [String] {
     actions.compactMap { action in
       condition(for: [action], by: plainParts, triesPairs: false) { [self] in

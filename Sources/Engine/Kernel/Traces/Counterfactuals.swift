@@ -20,7 +20,7 @@ final class Counterfactuals {
   private var budget = 20_000
   /// The remaining budget for trials that change two parts of the state at once.
   private var pairs = 5_000
-  /// A time limit, because an evaluation may not terminate in an unreachable state.
+  /// An evaluation may not terminate in an unreachable state.
   private let limit = EvaluationLimit(.milliseconds(500))
 
   private static let maxValues = 32
@@ -84,7 +84,7 @@ final class Counterfactuals {
 
   // MARK: Trials
 
-  /// Whether a predicate is true after replacing some values. An evaluation error counts as false.
+  /// An evaluation error counts as false.
   func isTrue(_ replacements: [Replacement], _ holds: @escaping (UnsafeRawPointer) -> Bool) -> Bool {
     budget -= 1
     isOver = isOver || budget <= 0 || limit.isReached
@@ -244,7 +244,6 @@ final class Counterfactuals {
     return nil
   }
 
-  /// Removes the added elements that are not needed from the replacement at `position`.
   private func smallest(
     _ position: Int, of found: [Replacement], _ isEnabled: @escaping (UnsafeRawPointer) -> Bool
   ) -> [Replacement] {

@@ -29,7 +29,6 @@ public struct Interaction: Equatable, Sendable {
 
   public init() {}
 
-  /// The address of a service that any process of a role can answer.
   package static let anyServer = "any"
 }
 

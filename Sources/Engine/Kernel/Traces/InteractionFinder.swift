@@ -38,7 +38,6 @@ package struct InteractionFinder {
       }
     }
 
-    /// The name of the message's enum case.
     var kind: String { String(message.text.prefix { $0 != "(" }) }
   }
 
@@ -183,7 +182,6 @@ package struct InteractionFinder {
     return exchange(of: step, from: system.layout.value(at: before)).process
   }
 
-  /// The process that takes a step, as far as the arguments reveal it.
   private func process(_ action: ActionTable, _ arguments: [Value]) -> String? {
     if let receiver = message(action, arguments)?.message.receiver { return receiver }
     // An action that has a packet as its argument but does not receive it only reads it, and so belongs to the packet's
@@ -199,7 +197,6 @@ package struct InteractionFinder {
     return arguments.first.map { letter($0, layout) }
   }
 
-  /// Records the messages that were added and removed, and the processes whose entries have changed.
   private func compare(_ part: Part, _ exchange: inout Exchange, _ owners: inout [String]) {
     guard part.before != part.after else { return }
 

@@ -50,7 +50,6 @@ struct TitlePattern {
     return text.filter { literals.includes(next: $0) || !$0.isWhitespace }
   }
 
-  /// Whether the pattern can match a step of the action with this name.
   func concerns(_ action: String) -> Bool {
     let name = action.filter { !$0.isWhitespace }
     return text == name || text.hasPrefix(name + "(") || pieces.count > 1 && name.hasPrefix(pieces[0])

@@ -49,7 +49,6 @@ extension Trace {
     }
   }
 
-  /// Explains why the last step violates a step property, using the states before and after that step.
   private func reasons(
     against holds: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Bool, _ states: [[UInt64]],
     _ system: TransitionSystem

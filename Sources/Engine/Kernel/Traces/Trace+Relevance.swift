@@ -45,7 +45,6 @@ extension Trace {
 
   private static let longestTriedLasso: Int = 64
 
-  /// Converts a property's atoms into predicates on the state after the given step.
   private static func tests(of property: PropertyTable, _ before: [UInt64], _ after: [UInt64])
     -> [(UnsafeRawPointer) -> Bool]
   {

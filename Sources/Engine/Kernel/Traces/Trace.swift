@@ -124,7 +124,6 @@ extension Trace {
 }
 
 extension Trace.Step {
-  /// Creates the step for an instance of an action, without its target state.
   init(_ choice: Path.Choice, in state: [UInt64], of system: TransitionSystem) {
     let action = system.actions[choice.action]
     let ordinal = choice.ordinal

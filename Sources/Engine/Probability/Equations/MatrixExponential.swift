@@ -70,7 +70,7 @@ final class MatrixExponential {
     roundings = terms * (rows.map(\.count).max()! + 10)
   }
 
-  /// The time interval that the last matrix covers, or 0 if there is no matrix yet.
+  /// This is 0 if there is no matrix yet.
   var longest: Double { powers.isEmpty ? 0 : scalbn(step, powers.count - 1) }
 
   /// Adds the matrix for twice the longest time so far, or for `step` if there is no matrix yet.
@@ -98,7 +98,6 @@ final class MatrixExponential {
       })
   }
 
-  /// Gives each thread a range of rows or columns.
   private func inParts(_ body: (_ first: Int, _ end: Int) -> Void) {
     let blocks = size / Self.width
     pool.run { body(blocks * $0 / pool.count * Self.width, blocks * ($0 + 1) / pool.count * Self.width) }

@@ -67,8 +67,7 @@ struct PathProblem {
     }
   }
 
-  /// Adds the choices of a state. A choice that cannot leave the state or its component is never the best, and is left
-  /// out.
+  /// A choice that cannot leave the state or its component is never the best, and is left out.
   private mutating func addChoices(of state: Int, _ whole: MarkovModel, _ earned: Rewards?) {
     for choice in whole.choices(of: state) {
       guard whole.allTargets(of: choice, satisfy: { states[$0] != Self.infinite }),

@@ -31,7 +31,6 @@ final class StiffChain {
     var absorbed: MatrixExponential.Column
     /// The mean value of the runs that have not been absorbed.
     var value: Enclosure
-    /// The rate at which the remaining runs are absorbed.
     var hazard: Enclosure
     /// The rate at which the expected value grows as the remaining runs are absorbed.
     var gain: Enclosure

@@ -14,7 +14,7 @@ struct ValueIteration {
   private var threshold: Double
   private var sweeps = 0
   private(set) var lower: [Double]
-  /// The state of the extrapolation, or nil before it starts.
+  /// Nil before the extrapolation starts.
   private var shortcut: Shortcut?
 
   private struct Shortcut {

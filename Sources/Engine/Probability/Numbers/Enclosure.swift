@@ -70,7 +70,6 @@ package struct Enclosure: Equatable, Sendable {
       || most <= 0x1p100 * Rounding.tiny
   }
 
-  /// Combines two enclosures of the same number.
   func intersection(_ other: Enclosure) -> Enclosure {
     if exact != nil || other.exact != nil { return exact != nil ? self : other }
     return Enclosure(lower: max(lower, other.lower), upper: min(upper, other.upper))

@@ -17,7 +17,6 @@ package struct NumberTable: Sendable {
 
   package subscript(index: Index) -> Rational { exact[Int(index)] }
 
-  /// Whether a weight is in the range that the bounds on rounding errors assume.
   package static func isInRange(_ weight: Rational) -> Bool {
     weight.bounds.lower >= 0x1p-150 && weight.bounds.upper <= 0x1p150
   }

@@ -107,7 +107,7 @@ package struct Rational: Hashable, Sendable {
     return (min(scaled(digits), .greatestFiniteMagnitude), scaled(isExact ? digits : digits + 1))
   }
 
-  /// The lowest word of a number. Swift's own conversion is generic, and slow.
+  /// Swift's own conversion is generic, and slow.
   private static func word(_ number: BigUInt) -> UInt { number.words.first ?? 0 }
 
   private static func gcd(_ first: UInt, _ second: UInt) -> UInt {

@@ -103,7 +103,6 @@ extension Solver {
     return attractors.canMiss(goal, avoiding: Attractors.Region(contains: ends, choices: staying))
   }
 
-  /// Whether every fair scheduler reaches the goal with probability 1.
   package func isSure(_ goal: [Bool], fairness: FairChoices) -> Bool {
     let canMiss = canMiss(goal, fairness).contains
     return !starts.contains { canMiss[$0] }

@@ -19,7 +19,6 @@ extension Solver {
     return found
   }
 
-  /// Calls the body with each number of steps and the probability of not reaching the goal within that many steps.
   private func forEachMiss(of goal: [Bool], upTo limit: Int, _ optimum: Optimum, body: (Int, Enclosure) -> Void) {
     var solver = self
     var steps = 0
@@ -58,9 +57,6 @@ extension Solver {
   /// Above this number of steps, it is worth checking whether a probability has come close to its limit.
   static let manySteps = 10_000
 
-  /// The expected value of the state after `count` steps.
-  ///
-  /// - Parameter values: The value of each state.
   package func expected(_ values: Rewards, afterSteps count: Int, _ optimum: Optimum) throws(Refusal) -> Enclosure {
     try bySign(values, optimum) { values, optimum in after(count, values, nil, optimum) }.value
   }

@@ -37,7 +37,6 @@ extension Solver {
     }
   }
 
-  /// The expected reward of the state that the chain is in at the given time.
   package func expected(_ rewards: Rewards, at time: Rational, _ optimum: Optimum) throws(Refusal) -> Enclosure {
     try transient(rewards, time, optimum, accumulates: false)
   }

@@ -12,9 +12,7 @@ struct Attractors: @unchecked Sendable {
   }
 
   let model: MarkovModel
-  /// For each choice, the state that it belongs to.
   let owners: [Int32]
-  /// For each state, the choices that lead to it.
   private let predecessors: CompressedRows<UInt32, Int32>
 
   init(_ model: MarkovModel) {

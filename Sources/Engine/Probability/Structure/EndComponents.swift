@@ -9,7 +9,6 @@ struct EndComponents {
   /// The end component of each state, or -1 if it is in none.
   private(set) var ofState: [Int32]
   private(set) var count = 0
-  /// For each choice, whether it belongs to an end component.
   private(set) var isInside: [Bool]
 
   init(noneOf model: MarkovModel) {
@@ -17,7 +16,6 @@ struct EndComponents {
     isInside = Array(repeating: false, count: model.choiceCount)
   }
 
-  /// Finds the maximal end components that use only allowed choices.
   init(_ attractors: Attractors, by isAllowed: (Int) -> Bool) {
     let model = attractors.model
     let owners = attractors.owners

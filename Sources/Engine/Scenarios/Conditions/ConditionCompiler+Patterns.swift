@@ -209,7 +209,6 @@ extension Shape {
     }
   }
 
-  /// Describes the values of this shape, for an error message.
   fileprivate var expectation: String {
     func list(_ names: [String]) -> String {
       names.prefix(20).joined(separator: ", ") + (names.count > 20 ? ", …" : "")

@@ -13,7 +13,6 @@ extension ConditionCompiler {
     return try expression(syntax)
   }
 
-  /// Compiles a property of a string or, if there is an argument, a method.
   func member(_ name: String, _ argument: ConditionSyntax?, ofString base: Expression) throws(Mistake) -> Expression {
     let body: (String, _ argument: String) -> Value
     switch (name, argument) {

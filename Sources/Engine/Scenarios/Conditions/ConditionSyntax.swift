@@ -8,7 +8,6 @@ indirect enum ConditionSyntax: CustomStringConvertible {
   case name(String)
   /// Quoted text. It is read as a string where one is expected, and otherwise as a name.
   case quoted(String)
-  /// A dictionary literal: `[a: 1, b: 2]` or `[:]`.
   case entries([(key: ConditionSyntax, value: ConditionSyntax)])
   /// A member access: `a.b`, or `.b` without a base.
   case member(ConditionSyntax?, String)
@@ -16,7 +15,6 @@ indirect enum ConditionSyntax: CustomStringConvertible {
   case call(ConditionSyntax, [Argument])
   case closure(parameter: String, ConditionSyntax)
   case tuple([Argument])
-  /// An array or set literal: `[a, b]` or `{a, b}`.
   case elements([ConditionSyntax], isBraced: Bool)
   /// A packet with its sender and receiver: `n0→n1 vote`.
   case packet(ConditionSyntax, ConditionSyntax, ConditionSyntax)
@@ -252,7 +250,6 @@ struct ConditionParser {
     return .name(name)
   }
 
-  /// Parses the literal of an array or a dictionary.
   private mutating func brackets() throws(Mistake) -> ConditionSyntax {
     if take(":") {
       try expect("]")
@@ -271,7 +268,6 @@ struct ConditionParser {
     return values.isEmpty ? .elements(elements, isBraced: false) : .entries(zip(elements, values).map { ($0, $1) })
   }
 
-  /// Parses a closure, or a set written as in traces.
   private mutating func braces() throws(Mistake) -> ConditionSyntax {
     var parameter = "$0"
     if tokens.dropFirst().first == .word("in") {

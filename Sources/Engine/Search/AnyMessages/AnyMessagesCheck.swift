@@ -7,7 +7,6 @@ import DistCheckSystem
 /// Checks a system with any number of messages in flight. It runs a `SaturatedSearch`, and confirms each finding by
 /// replaying it in the original system.
 final class AnyMessagesCheck {
-  /// The number of findings of one property that may fail to replay before the property is given up.
   private static let attemptLimit: Int = 8
   private static let answerLimit: String =
     "its calls of count and contains have more than 100,000 combinations of results, which is distcheck's limit; "
@@ -172,7 +171,6 @@ final class AnyMessagesCheck {
     result.isRefused = true
   }
 
-  /// The rule that a part of the specification has broken by reading a network.
   private static func rule(for part: SpecificationPart) -> String {
     part == .constraint
       ? "it depends on the messages in flight; a constraint may only put an upper bound on the network's count"

@@ -11,7 +11,6 @@ struct Concretization {
   let interpreter: MoveInterpreter
   let control: UnsafeMutablePointer<SearchControl>
 
-  /// The number of states that one attempt may reach.
   private static let stateLimit: Int = 20_000
 
   private struct Node: Hashable {

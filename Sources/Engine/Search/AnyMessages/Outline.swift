@@ -25,7 +25,6 @@ struct Outline {
   /// The steps that are possible at one point of the path.
   struct Stage {
     var sends: [Option] = []
-    /// The steps that lead to the next stage of the path.
     var advances: [Option] = []
   }
 

@@ -9,7 +9,6 @@ struct SaturationSamples {
   let search: SaturatedSearch
   let control: UnsafeMutablePointer<SearchControl>
 
-  /// Tests determinism and symmetry on a sample of stored states, each with at most one message in flight.
   func flawOfSpecification(testsSymmetry: Bool) -> Flaw? {
     let determinism = DeterminismCheck(system)
     let symmetry = testsSymmetry ? system.symmetry.map { SymmetryCheck($0, system) } : nil

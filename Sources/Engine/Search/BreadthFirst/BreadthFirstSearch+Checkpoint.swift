@@ -46,7 +46,7 @@ extension BreadthFirstSearch {
 }
 
 extension BreadthFirstSearch where Store: SavedStore {
-  /// Restores the search from a checkpoint. The search must not have started, and its store must be empty.
+  /// The search must not have started, and its store must be empty.
   ///
   /// - Throws: `FileError` if the checkpoint is damaged.
   func readCheckpoint(_ reader: inout CheckpointReader, notes: [String]) throws(FileError) {

@@ -36,7 +36,6 @@ final class BreadthFirstSearch<Store: StateStore> {
   var rendezvousCount = 0
   /// Whether the search was abandoned, in which case it does no further work.
   var isAbandoned = false
-  /// Stops the search after a signal or a timeout.
   let watchdog: Watchdog
   private let report: ((Progress) -> Void)?
   private var nextReport: ContinuousClock.Instant
@@ -64,12 +63,10 @@ final class BreadthFirstSearch<Store: StateStore> {
   var findings: Findings
   /// The `sometimes` properties that have no witness yet.
   private(set) var goals: [PropertyChecks.StateCheck] = []
-  /// The counters of the checkpoint that the search was resumed from.
   var earlier = SearchCounters()
   /// Whether every state has been explored. The liveness check runs afterwards, and can still be stopped.
   var isExplored = false
   private var isTakenOver = false
-  /// The maintenance work for which the workers are currently paused. Progress reports show it.
   private var activity: Progress.Activity?
 
   /// - Parameter connect: In a distributed search, connects the workers with the other ranks.
@@ -342,7 +339,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     return frontier.segment
   }
 
-  /// Lets a worker explore blocks of a level, until none is left or a rendezvous is due.
   func work(_ expander: Expander<Store>, _ blocks: FrontierBlocks) {
     while true {
       if expander.isBusy {
@@ -497,7 +493,6 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   var elapsed: Duration { earlier.elapsed + (ContinuousClock.now - start) }
 
-  /// The total working time of all workers in this process.
   var workTime: Duration { ContinuousClock.now - start + pool.gainedTime }
 
   /// Measures how long the workers waited for each other. Nil if there is only one worker.
@@ -511,7 +506,6 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   var storedStates: Int { counters.storedStates - (spiller?.duplicates ?? 0) }
 
-  /// The combined counters of the workers, and of the checkpoint that the search was resumed from.
   var counters: SearchCounters {
     var counters = earlier
     for workerState in workerStates {
@@ -524,7 +518,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     return counters
   }
 
-  /// The facts that all workers and ranks have learned about `mayStop`. All workers must be idle.
   private var stoppingFacts: StoppingFacts {
     var facts = earlier.stopping
     if let peers { facts.add(peers.countersOfOthers.stopping) }

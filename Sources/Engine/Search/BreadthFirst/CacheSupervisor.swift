@@ -12,7 +12,7 @@ protocol CacheSupervisor: AnyObject {
 
   func wantsRendezvous(at now: ContinuousClock.Instant) -> Bool
 
-  /// Adapts or abandons the cache. The search calls this at a rendezvous.
+  /// The search calls this at a rendezvous.
   func maintain()
 
   func shrink()

@@ -114,7 +114,6 @@ final class LivenessRound<Store: NumberedStore> {
 
   private var sharesProperties: Bool { search.pool.count > 1 && search.storedStates >= search.thresholds.leastShared }
 
-  /// Creates a pool of all workers, or of only the first worker if there are few states.
   private func makePool() -> LivenessWorkerPool<Store> {
     let helpers = sharesProperties ? expansions : [expansions[0]]
     return LivenessWorkerPool(

@@ -29,14 +29,12 @@ final class Spiller {
     copies = (FrontierCursor(arena), 0)
   }
 
-  /// The part of the memory that is for frontier entries; the store has the rest.
   var frontierMemory: Int { memory / spill.frontierShare }
 
   func noteFailure(_ error: FileError) { failure = failure ?? error }
 
   // MARK: States
 
-  /// Moves the states of the store to disk, which empties its table.
   func moveStates(_ work: StoreWork) throws(FileError) { try store.moveStates(to: spill, work) }
 
   /// Marks and counts the states that seemed to be new at a depth, but are on disk.
@@ -45,7 +43,6 @@ final class Spiller {
     duplicates += marked
   }
 
-  /// Drops the frontier entries of marked states, and recycles the runs that have none left.
   func withoutDuplicates(_ runs: [FrontierRun]) -> [FrontierRun] {
     let verified = runs.map { store.withoutDuplicates($0) }
     arena.recycle(verified.filter { $0.count == 0 })

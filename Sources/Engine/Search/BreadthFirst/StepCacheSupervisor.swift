@@ -8,7 +8,6 @@ final class StepCacheSupervisor: CacheSupervisor {
 
   unowned let search: BreadthFirstSearch<CompactStore>
   let trial: TableTrial
-  /// The statistics of the caches that the search has abandoned.
   private var earlier: TableStatistics?
   private var nextReview: ContinuousClock.Instant?
   /// Whether turning the cache off has failed for lack of memory. The search does not try that again.

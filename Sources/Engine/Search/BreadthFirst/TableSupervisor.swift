@@ -5,7 +5,6 @@ import DistCheckTables
 
 final class TableSupervisor: CacheSupervisor {
   let trial: TableTrial
-  /// The statistics of transition caches that the search has abandoned or replaced.
   private(set) var earlierStatistics: TableStatistics?
   private var nextReview: ContinuousClock.Instant?
   unowned let search: BreadthFirstSearch<CompactStore>
@@ -101,7 +100,7 @@ final class TableSupervisor: CacheSupervisor {
     return true
   }
 
-  /// Enlarges, replaces or abandons the transition cache. The search calls this at a rendezvous, and between levels.
+  /// The search calls this at a rendezvous, and between levels.
   func maintain() {
     guard let tables else { return }
     noteLargestClaim()
@@ -139,8 +138,7 @@ final class TableSupervisor: CacheSupervisor {
     }
   }
 
-  /// Frees memory after the store has failed to grow. Shrinks the transition cache, and turns it off if that is not
-  /// enough.
+  /// Shrinks the transition cache, and turns it off if that is not enough.
   func makeRoom() -> Bool {
     guard let tables, !search.isStopped else { return false }
     tables.shrink()

@@ -30,7 +30,6 @@ final class DepthFirstSearch {
   private let pool = WorkerPool(count: 1)
   private let expander: Expander<DepthStore>
   let control: UnsafeMutablePointer<SearchControl>
-  /// Stops the search after a signal or a timeout.
   let watchdog: Watchdog
   private let bounds: Bounds
   private let start = ContinuousClock.now
@@ -162,7 +161,6 @@ final class DepthFirstSearch {
     advance()
   }
 
-  /// Expands the expander's current block, growing the store if necessary.
   private func advance() {
     while expander.isBusy && !isStopped {
       expander.advanceGuarded()

@@ -63,7 +63,6 @@ final class BehaviourComparison {
       isRefusal: true)
   }
 
-  /// A hash of the enabled instances that satisfy the condition of `fair(where:)`.
   private func fairInstances(of action: Int, in state: [UInt64]) -> UInt64 {
     guard let isFair = system.actions[action].isFair else { return 0 }
     var fair: [Int] = []

@@ -16,7 +16,6 @@ final class DistributedCheckpointer {
   private let identity: [UInt64]
   private let width: Int
   private let parcels: ValueParcels?
-  /// Only rank 0 has a schedule.
   let schedule: CheckpointSchedule?
   private let run: UInt64
   private let file: WordFile

@@ -30,7 +30,6 @@ extension Findings {
 }
 
 extension Findings {
-  /// The packed states of all findings, one after another.
   var states: [UInt64] {
     (properties + [deadlock, evaluationError?.at, flaw?.at]).flatMap { $0?.source.state ?? [] }
   }

@@ -27,7 +27,6 @@ extension CheckResult {
     }
   }
 
-  /// Creates the result for a specification that failed before the search, or whose search turned out to be invalid.
   init(_ system: TransitionSystem, failing fault: Fault) {
     self.init(system, system.actions.map { _ in ActionCoverage() })
     verdict = .specificationError

@@ -26,7 +26,6 @@ extension Expander {
     return newCount
   }
 
-  /// Finds the depth label of each key in the block, and lists the keys that have none as new states.
   @inline(__always)
   func findNewKeys(count: Int) -> Int {
     let block = block

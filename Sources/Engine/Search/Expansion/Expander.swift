@@ -64,7 +64,6 @@ final class Expander<Store: StateStore> {
     worker.samples.checkDeterminism()
   }
 
-  /// Loads up to `sourceLimit` consecutive frontier entries as the source states of a new block.
   func begin(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
     assert(count >= 0 && count <= SuccessorBlock.sourceLimit)
     let probe = probe.pointee
@@ -115,7 +114,6 @@ final class Expander<Store: StateStore> {
   }
   private var isSelecting: Bool { worker.selection?.status.pointee.isSelecting ?? false }
 
-  /// Works on the block until it is done or the store has to grow, and recovers from any evaluation errors.
   func advanceGuarded() {
     if worker.tabled.sourceCount > 0 { worker.tabled.advance(self) }
     while isBusy && !workerState.pointee.wantsRoom {

@@ -134,7 +134,6 @@ struct FindingsReport {
     return refinement.image(of: trace.lastState, after: before)
   }
 
-  /// Extends a path with each instance of an action, whether or not the instance is enabled.
   private func instances(of action: Int, after path: Path) -> [Path] {
     guard let state = trace(path)?.lastState else { return [] }
     let count = unlessFailing { system.actions[action].instanceCount(state) } ?? 0

@@ -56,7 +56,6 @@ final class SampleChecks: WorkerFeature {
     workerState.pointee.unfinished = StateEvaluation.name(of: part, in: workspace.system)
   }
 
-  /// Re-evaluates some early states, to detect results that change over time.
   func checkDeterminismAgain() {
     if let (flaw, position) = determinism.examineAgain() { workerState.pointee.findings.note(flaw, at: position) }
   }

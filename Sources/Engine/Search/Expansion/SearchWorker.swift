@@ -13,11 +13,11 @@ final class SearchWorker {
   let cycleHints: UnsafeMutablePointer<CycleHints> = .filled(with: CycleHints())
   /// Nil unless the search uses partial-order reduction.
   let selection: StepSelection?
-  /// Finds states that an earlier state covers. Nil unless the search skips covered states.
+  /// Nil unless the search skips covered states.
   let coverCheck: CoverCheck?
   /// Nil until the search has loaded a guard filter.
   @exclusivity(unchecked) var guardFilter: SourceFilter?
-  /// Exchanges states with other ranks. Nil unless the search is distributed.
+  /// Nil unless the search is distributed.
   @exclusivity(unchecked) var courier: Courier?
 
   init(number: Int, _ workspace: WorkerBlock, _ setup: SearchSetup) {

@@ -33,7 +33,6 @@ struct StepScreen: WorkerFeature {
     passes.initialize(repeating: nil, count: count)
   }
 
-  /// Whether all step properties are known to hold for the successors in the block.
   func passesGatheredSteps() -> Bool {
     UnsafeBufferPointer(start: block.runs, count: workerState.pointee.runCount).allSatisfy { run in
       guard run.action >= 0 else { return true }

@@ -64,7 +64,6 @@ extension TabledExpansion {
     return isDone
   }
 
-  /// Checks the properties and the constraint in the successors that are not stored yet.
   private func judgeNewStates(_ contents: ContentKeys) -> Bool {
     let cache = contents.worker
     let keys = cache.keys.base

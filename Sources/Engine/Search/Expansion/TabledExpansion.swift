@@ -152,7 +152,6 @@ final class TabledExpansion: WorkerFeature {
     workspace.abandonBlock(unfinished: part)
   }
 
-  /// Records a source state as a hidden deadlock if no step changes it.
   func confirmStall(_ source: Int, _ expander: Expander<some StateStore>) {
     expander.begin(sources + source, count: 1, depth: workerState.pointee.depth)
     expander.worker.stopping.confirmStall(0)

@@ -32,7 +32,6 @@ struct FilteredBlock {
   @inline(__always)
   private func wire(_ number: Int) -> UnsafeMutablePointer<UInt64> { wires + number &* CE_WIRE_WORDS }
 
-  /// The address of the word that holds one group of 64 filter outputs for a source state.
   @inline(__always)
   private func word(of source: Int, in group: Int) -> UnsafeMutablePointer<UInt64> {
     wire(group &+ (source & 63)) + source &>> 6

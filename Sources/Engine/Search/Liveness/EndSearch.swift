@@ -36,7 +36,6 @@ private final class EndSearchWorker<Store: NumberedStore> {
   private let expansion: NumberedExpansion<Store>
   private let shouldStop: (Int) -> Bool
   private let scan: SuccessorScan
-  /// The actions that have a fairness assumption.
   private var fair: [Int]
   private var visited = 0
   private var isGivenUp = false
@@ -97,7 +96,6 @@ private final class BadEnds {
   /// Cached answers, keyed by the true atoms. `last` is a shortcut, because the next state usually has the same atoms.
   private var known: [UInt64: Bool] = [:]
   private var last: (letter: UInt64, isBad: Bool)
-  /// Whether the search has found a state in which stopping is allowed and may violate the property.
   var isFound = false
 
   init(_ automaton: ProductAutomaton) {

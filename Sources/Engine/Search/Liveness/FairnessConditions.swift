@@ -15,7 +15,6 @@ package final class FairnessConditions {
     var subject: String
     var actions: [Int]
 
-    /// For example, `weak fairness of each RMPrepare`.
     var description: String { "\(strength.rawValue) fairness of \(subject)" }
   }
 
@@ -205,7 +204,7 @@ package final class FairnessConditions {
     dynamic.condition(ordinal, state) { condition(of: dynamic.assumption, argument: $0) }
   }
 
-  /// Returns the condition of an assumption for the bytes of an argument, and registers the condition if it is new.
+  /// Registers the condition if it is new.
   func condition(of assumption: Int, argument: [UInt8]) -> Int {
     let key = Key(assumption: assumption, argument: argument)
     if let number = numbers[key] { return number }

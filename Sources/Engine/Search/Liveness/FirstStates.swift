@@ -5,7 +5,6 @@
 final class FirstStates<Store: NumberedStore> {
   private let expansion: NumberedExpansion<Store>
   private var queue: [Int]
-  /// The number of states in the queue that have been expanded.
   private var expanded = 0
   /// Whether each state number is in the queue. Empty until the first state is expanded.
   private var isKnown: [Bool] = []

@@ -9,7 +9,6 @@ private struct ProductNode: Hashable, Comparable {
   private let rawNumber: UInt32
 
   var automatonState: Int { Int(rawAutomatonState) }
-  /// The number of the stored state.
   var number: Int { Int(rawNumber) }
 
   init(automatonState: Int, number: Int) {

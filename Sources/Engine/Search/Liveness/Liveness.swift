@@ -3,7 +3,6 @@ import DistCheckTemporal
 
 final class Liveness {
   struct Property {
-    /// The property's index in `TransitionSystem.properties`.
     var index: Int
     var automaton: ProductAutomaton
     /// The automaton for the part of a violation that repeats forever, or nil if it would accept every behaviour.
@@ -35,7 +34,6 @@ final class Liveness {
   /// little compared with the final one, and still find a widespread violation early.
   var nextPeriodicCheck: Int
   private let periodicCheckFactor: Int
-  /// The property that is being checked.
   var current: Int?
   let isWanted: Bool
   /// The reason why the plan excludes the temporal properties, although the user asked for them.

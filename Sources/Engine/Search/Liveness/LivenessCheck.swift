@@ -23,7 +23,6 @@ struct LivenessCheck<Store: NumberedStore> {
   var livenessPool: LivenessWorkerPool<Store>?
   /// Called periodically with the bytes in use. Returns true if the check should give up.
   let shouldStop: (Int) -> Bool
-  /// Returns the reason for giving up, given the bytes in use.
   let obstacle: (Int) -> LivenessOutcome.Obstacle
 
   /// The limits of a periodic check: the states that it starts from, and the number of product nodes that it may visit.

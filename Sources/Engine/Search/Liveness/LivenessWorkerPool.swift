@@ -8,7 +8,6 @@ final class LivenessWorkerPool<Store: NumberedStore> {
   private let pool: WorkerPool
   private let store: Store
   private let frontierRuns: [FrontierRun]
-  /// The next slice of the states that no worker has taken yet.
   private let next: UnsafeMutablePointer<UInt64>
   /// Whether workers should stop taking slices, and whether the specification has had an evaluation error.
   private let isOver: UnsafeMutablePointer<UInt64>

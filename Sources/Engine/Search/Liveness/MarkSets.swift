@@ -127,7 +127,6 @@ final class MarkSets {
     return slot.pointee
   }
 
-  /// Whether the given set, which must be that of a single state, has exactly the currently enabled conditions.
   private func isState(_ set: UInt32) -> Bool {
     let always = address(of: set) + width
     for word in 0..<width where always[word] != enabled[word] & active[word] { return false }

@@ -75,7 +75,6 @@ struct NodeOrder {
     return (word == 0 || word == owner) && ce_compare_exchange32(words + node, word, new) == word
   }
 
-  /// Records the result of a node.
   @inline(__always)
   func close(_ node: Int, as result: UInt32) { ce_store32(words + node, result) }
 

@@ -52,7 +52,6 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let cursor: UnsafeMutablePointer<Cursor>
 
   private struct Cursor {
-    /// The number of the current state.
     var state = -1
     var action = 0
     var ordinal = 0
@@ -144,7 +143,6 @@ final class NumberedExpansion<Store: NumberedStore> {
   @inline(__always)
   func forEachStep(_ body: (Int) -> Void) { while !isDone { for k in 0..<advance() { body(k) } } }
 
-  /// The step to a successor in the current batch, as part of a lasso.
   func step(_ k: Int, letter: UInt64? = nil) -> NumberedLasso.Step {
     assert(k >= 0 && k < Self.capacity)
     return NumberedLasso.Step(action: Int(actions[k]), ordinal: Int(ordinals[k]), number: numbers[k], letter: letter)
@@ -153,7 +151,6 @@ final class NumberedExpansion<Store: NumberedStore> {
   /// Returns -1 if the state is not stored.
   func number(of state: [UInt64]) -> Int { probe.number(key: key(of: state), state) }
 
-  /// The `DepthLabel` of a packed state.
   func label(of state: [UInt64]) -> UInt64 { probe.find(key: key(of: state), state) }
 
   private func key(of state: [UInt64]) -> UInt64 {
@@ -184,7 +181,6 @@ final class NumberedExpansion<Store: NumberedStore> {
     return UnsafePointer(successors + Int(origins[k]) &* words)
   }
 
-  /// Runs the action for a successor for which the transition cache gave only the number.
   private func writeSuccessor(_ k: Int) {
     let successor = successors + k &* words
     let ordinal = Int(ordinals[k])

@@ -15,7 +15,6 @@ final class ProductAutomaton {
   let transitions: UnsafeMutablePointer<BuchiAutomaton.Transition>
   /// The automaton's entries. They are kept in a buffer, because threads would contend for an array's reference count.
   let entries: UnsafeMutableBufferPointer<BuchiAutomaton.Entry>
-  /// The maximum number of transitions of an automaton state.
   let degree: Int
   let stateAtoms: UInt64
   /// One function evaluates all atoms, because reading functions from an array would cost reference counting for each

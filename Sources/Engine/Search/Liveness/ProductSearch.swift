@@ -70,7 +70,6 @@ final class ProductSearch<Store: NumberedStore> {
   private struct Root {
     var position: UInt32
     var set: UInt32
-    /// The mark set of the step that led to the root.
     var incoming: UInt32
   }
 
@@ -333,7 +332,6 @@ final class ProductSearch<Store: NumberedStore> {
     return true
   }
 
-  /// Fills `admitted` with the transitions that the current state's atoms allow, and returns their number.
   @inline(__always)
   private func admit(from automatonState: Int) -> Int {
     assert(automatonState >= 0 && automatonState < automaton.stateCount)
@@ -413,7 +411,6 @@ final class ProductSearch<Store: NumberedStore> {
     }
   }
 
-  /// Finishes the top component, which is complete.
   private func close() {
     let root = roots.pop()
     let first = Int(root.position) - 1

@@ -49,7 +49,6 @@ final class EdgeSearch {
     if batch.count == 64 { expandBatch() }
   }
 
-  /// Expands the states that remain in the batch, and frees the memory.
   func finish() {
     expandBatch()
     packer.deallocate()

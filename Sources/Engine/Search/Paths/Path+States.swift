@@ -23,7 +23,6 @@ extension Path {
     }
   }
 
-  /// The first instance that leads from a state to a packed one, with its successor.
   private static func firstStep(
     from state: [UInt64], to target: [UInt64], _ scan: SuccessorScan, _ packer: StatePacker
   ) -> (choice: Choice, state: [UInt64])? {

@@ -71,7 +71,6 @@ extension SimplestPathFinder {
       }
     }
 
-    /// Adds a suffix that starts in the last state, unless an existing one is as good.
     private mutating func add(_ suffix: PathSuffix) {
       let last = states.count - 1
       if suffixes[last].contains(where: { $0.isAsGood(as: suffix) }) { return }

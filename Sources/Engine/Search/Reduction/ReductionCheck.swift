@@ -13,7 +13,6 @@ final class ReductionCheck {
 
   private struct Transition {
     var action: Int
-    /// The number of the step in the `StepRelation`.
     var step: Int
     var target: [UInt64]
   }

@@ -103,7 +103,6 @@ struct StepChooser {
     memory = .filled(with: 0, count: Self.memorySize * (1 + 2 * words + conditionWords))
   }
 
-  /// The index at which each list begins when the lists are concatenated, and then the total length.
   private static func starts<Element>(_ lists: [[Element]]) -> [Int32] {
     lists.reduce(into: [0]) { $0.append($0.last! + Int32($1.count)) }
   }
@@ -125,7 +124,6 @@ struct StepChooser {
   @inline(__always)
   func begin() { for word in 0..<words { enabled[word] = 0 } }
 
-  /// The index in the `StepRelation` of the step that contains this action instance.
   @inline(__always)
   func step(_ action: Int, _ ordinal: UInt32, in state: UnsafePointer<UInt64>) -> Int {
     switch actions[action].division {

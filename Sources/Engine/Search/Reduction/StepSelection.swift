@@ -138,7 +138,6 @@ final class StepSelection: WorkerFeature {
     return true
   }
 
-  /// Compacts the successors that are kept, and records their source and action.
   private func keep(_ source: Int, _ first: Int, isReduced: Bool) {
     let words = workspace.packing.stateWords
     let chooser = chooser
@@ -185,7 +184,6 @@ final class StepSelection: WorkerFeature {
     }
   }
 
-  /// Marks a source state as done if all its steps were taken, or if its chosen steps are enough.
   private func settle(_ source: Int) {
     var weight = 0
     for action in 0..<actionCount {

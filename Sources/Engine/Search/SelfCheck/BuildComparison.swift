@@ -121,7 +121,7 @@ enum Stopwatch {
   nonisolated(unsafe) private static var isRunning = false
   nonisolated(unsafe) private(set) static var hasExpired = false
 
-  /// Runs a body with a limit on processor time. The body must catch evaluation errors.
+  /// The body must catch evaluation errors.
   static func run(seconds: Int, _ body: () -> Void) {
     signal(SIGVTALRM) { _ in
       guard Stopwatch.isRunning else { return }

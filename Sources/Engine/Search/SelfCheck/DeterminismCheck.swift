@@ -44,7 +44,6 @@ final class DeterminismCheck {
   /// The part of the specification that was still being evaluated when the search was stopped, if any.
   var unfinished: Int? { evaluation.isUnfinished ? evaluation.part : nil }
 
-  /// Whether the next state must be examined because the search has only just started.
   func wantsNext(depth: Int) -> Bool {
     if examined < Self.leastStates { return true }
     return depth == 1 ? examined < Self.firstInitialStates : examined < Self.firstStates && spent < Self.firstTime

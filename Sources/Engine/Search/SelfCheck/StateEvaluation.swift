@@ -29,7 +29,6 @@ final class StateEvaluation {
   /// Whether the last evaluation was abandoned because it did not finish. Its hashes are then meaningless.
   private(set) var isUnfinished = false
 
-  /// The hash of a part whose evaluation failed.
   static let failed: UInt64 = 0xFA17_ED00_0000_0001
 
   init(_ system: TransitionSystem) {
@@ -209,7 +208,7 @@ final class StateEvaluation {
 }
 
 extension [Change] {
-  /// The changes as one line, such as `n: 1 → 2, set: + 3`.
+  /// An example is `n: 1 → 2, set: + 3`.
   fileprivate var text: String {
     if isEmpty { return "nothing changes" }
     return map { change in

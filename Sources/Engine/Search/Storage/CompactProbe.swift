@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckTables
 
-/// One worker's access to a `CompactStore`: computes the 56-bit keys of states, looks them up and inserts them.
+/// One worker's access to a `CompactStore`.
 struct CompactProbe: NumberedProbe {
   static var hasExactKeys: Bool { true }
   /// The placeholder key for a state that contains a new tree node. It has more than 56 bits, so it matches no table
@@ -9,7 +9,7 @@ struct CompactProbe: NumberedProbe {
   static let noKey = UInt64.max
 
   private let shape: TreeShape
-  /// The tree encoder, or nil if states are not compressed to trees.
+  /// Nil if states are not compressed to trees.
   private let trees: TreeCoder?
   let partKeys: PartKeys?
   let contentKeys: ContentKeys?
@@ -87,7 +87,7 @@ struct CompactProbe: NumberedProbe {
     trees?.makeKey(packed) ?? partKeys?.key(of: packed, adds: true) ?? contentKeys?.key(of: packed) ?? packed[0]
   }
 
-  /// Calls `makeKey` for the states in `block.packed`. Trees are encoded as differences from the first state.
+  /// Trees are encoded as differences from the first state in `block.packed`.
   func makeKeys(_ block: SuccessorBlock, count: Int) {
     for k in 0..<min(count, trees == nil ? count : 1) { block.keys[k] = makeKey(block.packed + k * shape.width) }
     guard let trees, count > 1 else { return }
@@ -120,7 +120,6 @@ struct CompactProbe: NumberedProbe {
     }
   }
 
-  /// Calls the body with the index and the state of each of `count` frontier entries.
   func forEachFrontierEntry(
     _ frontierEntries: UnsafePointer<UInt64>, count: Int, _ body: (Int, UnsafePointer<UInt64>) -> Void
   ) {

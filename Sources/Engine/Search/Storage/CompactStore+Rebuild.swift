@@ -4,7 +4,6 @@ import DistCheckTables
 
 /// Records when the split points of the trees are next chosen, and how much time those choices have taken.
 struct TreeChoice {
-  /// The number of states at which the split points are next chosen.
   private(set) var next: Int
   private let factor: Int
   var spent = Duration.zero
@@ -76,7 +75,6 @@ extension CompactStore: AdaptableStore {
     return true
   }
 
-  /// Computes the keys for `changeKeys`, without changing the store.
   func convertKeys(to encoding: KeyEncoding, frontierRuns: [FrontierRun], _ work: StoreWork) -> KeyConversion? {
     guard byteCount + table.byteCount < work.maxBytes else { return nil }
     let needsSample = encoding.isPlain && shared.pointee.claims.count >= shared.pointee.choice.next

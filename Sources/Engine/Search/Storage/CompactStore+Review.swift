@@ -14,7 +14,6 @@ enum TreeCost {
 /// The review compares both the total memory and its growth since the last review, because trees cost most at the start
 /// of a search, when every part of a state is new.
 struct TreeReview {
-  /// The number of states at which the next comparison is due.
   private var next: Int
   private var lastStates = 0
   private var lastBytes = 0

@@ -36,7 +36,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     var shape: TreeShape
     var nodes: NodeTable?
     var choice: TreeChoice
-    /// The review that decides when to switch to uncompressed states, or nil if the store never switches.
+    /// Nil if the store never switches to uncompressed states.
     var review: TreeReview?
     /// Only plain keys use `shape`. `PartKeys` use `nodes` too.
     var encoding: KeyEncoding = .plain
@@ -174,7 +174,7 @@ struct CompactStore: NumberedStore, RestorableStore {
 
   // MARK: Numbers
 
-  /// An exclusive upper bound on state numbers. This store numbers states by their table slots.
+  /// This store numbers states by their table slots.
   var numberLimit: Int { table.count }
 
   func forEachNumber(frontierRuns: [FrontierRun], slice: Int, of slices: Int, _ body: (Int) -> Bool) {

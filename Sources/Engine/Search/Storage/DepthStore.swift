@@ -25,7 +25,7 @@ struct DepthStore: StateStore {
     let states: PagedMemory
     let depths: PagedMemory
     var count = 0
-    /// The maximum number of states. `isFull` is set when a state is refused because of this limit.
+    /// `isFull` is set when a state is refused because of this limit.
     var limit: Int
     var isFull = false
     var expandedCount = 0
@@ -34,14 +34,11 @@ struct DepthStore: StateStore {
     /// The depth bound, and the number of states at that depth.
     var bound: UInt32 = 1
     var countAtBound = 0
-    /// The largest depth at which a state was ever stored.
     var deepest: UInt32 = 0
     var reexplores = true
   }
 
-  /// - Parameters:
-  ///   - width: The number of words in a packed state.
-  ///   - limit: The maximum number of states to store, or nil for as many as fit.
+  /// - Parameter limit: The maximum number of states to store, or nil for as many as fit.
   init(width: Int, limit: Int?) throws(OutOfMemory) {
     self.width = width
     guard let table = PagedMemory(byteCount: 8 << 12) else { throw OutOfMemory() }
@@ -123,7 +120,6 @@ struct DepthStore: StateStore {
   /// The greatest depth currently recorded. After a complete pass, that is the length of the longest shortest path.
   var greatestDepthNow: Int { (0..<count).reduce(0) { max($0, Int(depth(of: UInt64($1)))) } }
 
-  /// The smallest depth at which a state has been reached.
   func depth(of number: UInt64) -> UInt32 { depthWord(number).pointee & Self.depthMask }
 
   func noteExpanded(_ number: UInt64) {
@@ -227,7 +223,7 @@ struct DepthProbe: StateProbe {
     return 0
   }
 
-  /// Inserts the first `count` states into an empty table. Returns false if interrupted.
+  /// The table must be empty. Returns false if interrupted.
   fileprivate func enterAll(count: Int, unless shouldAbort: () -> Bool) -> Bool {
     for number in 0..<count {
       if number & 0xFFFF == 0 && shouldAbort() { return false }

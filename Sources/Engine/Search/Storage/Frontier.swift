@@ -11,7 +11,7 @@ struct Frontier {
   /// The single run that holds all the states, if they are contiguous on disk.
   var onlySpilledRun: SpilledRun? { spilled.count == 1 && segment.isEmpty && runs.isEmpty ? spilled[0] : nil }
 
-  /// An evenly spaced sample of at most `maxEntries` of the states in `runs`.
+  /// The sample is evenly spaced, and comes only from `runs`.
   func sample(_ maxEntries: Int, entryWords: Int) -> Frontier {
     let distance = 1 + max(0, runs.reduce(0) { $0 + $1.count } - 1) / maxEntries
     var sample = Frontier()
@@ -34,9 +34,7 @@ struct FrontierBlocks {
   private let size: Int
   private let runs: [(first: Int, run: FrontierRun)]
 
-  /// - Parameters:
-  ///   - workers: The number of workers. In a small level, blocks shrink so that each worker gets about eight.
-  ///   - maxEntries: The maximum number of entries in a block.
+  /// - Parameter workers: The number of workers. In a small level, blocks shrink so that each worker gets about eight.
   init(_ segment: [FrontierRun], workers: Int, maxEntries: Int) {
     states = segment.reduce(0) { $0 + $1.count }
     size = min(maxEntries, max(8, states / (workers * 8)))

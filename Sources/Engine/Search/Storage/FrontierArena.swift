@@ -149,7 +149,6 @@ struct FrontierCursor {
     return true
   }
 
-  /// Advances the cursor past the entries that were just written at `address`.
   @inline(__always)
   mutating func commit(_ entries: Int = 1) {
     assert(entries <= room, "entries were written past the end of a chunk")

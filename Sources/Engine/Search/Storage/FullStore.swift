@@ -57,7 +57,7 @@ struct FullStore: NumberedStore {
 
   // MARK: Numbers
 
-  /// An exclusive upper bound on state numbers. This store numbers states by their index in the arena.
+  /// This store numbers states by their index in the arena.
   var numberLimit: Int { arena.entryLimit }
 
   func forEachNumber(frontierRuns: [FrontierRun], slice: Int, of slices: Int, _ body: (Int) -> Bool) {
@@ -97,7 +97,7 @@ struct FullStore: NumberedStore {
     shared.pointee.claims = Claims(states)
   }
 
-  /// Inserts all states into an empty table. Returns false if interrupted.
+  /// The table must be empty. Returns false if interrupted.
   private func fill(_ frontierRuns: [FrontierRun], _ work: StoreWork) -> Bool {
     work.pool.forEachRange(of: frontierRuns.count, by: 1) { worker, range in
       let probe = probe(worker: worker)
@@ -158,13 +158,13 @@ struct FullProbe: NumberedProbe {
     if entry != 0 { ce_prefetch(state(entry)) }
   }
 
-  /// The state that an entry refers to. Indices start at 1, so that an entry is never 0.
+  /// Indices start at 1, so that an entry is never 0.
   @inline(__always)
   private func state(_ entry: UInt64) -> UnsafeMutablePointer<UInt64> {
     states + (Int(truncatingIfNeeded: entry & Self.indexMask) &- 1) &* width
   }
 
-  /// Builds a table entry. Its tag is the low bits of the hash, because the high bits choose the slot.
+  /// The tag is the low bits of the hash, because the high bits choose the slot.
   @inline(__always)
   private func entry(key: UInt64, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>) -> UInt64 {
     key &<< 48 | label &<< 40 | UInt64(truncatingIfNeeded: (frontierEntry - states) / width &+ 1)

@@ -24,7 +24,7 @@ struct HashStore: LossyStore {
   private let shared: UnsafeMutablePointer<Shared> = .filled(with: Shared())
   private let tables: UnsafeMutablePointer<PagedMemory>
 
-  /// An upper bound on the number of tables. It is ample, because each table doubles the memory.
+  /// This limit is ample, because each table doubles the memory.
   private static let tableLimit = 64
 
   private struct Shared {
@@ -101,7 +101,7 @@ struct HashProbe: LossyProbe {
   private let tableCount: Int
   private let bits: UInt64
   private let signaturesInWord: Int
-  /// The largest signature. Signatures start at 1, because 0 marks an empty slot.
+  /// Signatures start at 1, because 0 marks an empty slot.
   private let largest: UInt64
   /// Each comparison with another state's signature multiplies 1 / s by this factor, where s is the probability that no
   /// signature has matched by accident.

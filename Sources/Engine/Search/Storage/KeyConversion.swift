@@ -9,7 +9,7 @@ import DistCheckTables
 /// The store's table, its nodes and the frontier entries do not change until `exchange` is called.
 final class KeyConversion {
   private var table: KeyTable
-  /// The table of tree nodes, or nil if the keys need none.
+  /// Nil if the keys need no tree nodes.
   private var nodes: NodeTable?
   private var encoding: KeyEncoding
   private(set) var convertedStates = 0

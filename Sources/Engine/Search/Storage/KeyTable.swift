@@ -92,7 +92,7 @@ struct KeyTable {
     return (found.entry &>> 56, found.slot)
   }
 
-  /// Implements `StateProbe.findUnknown`. All cache lines are prefetched before the first is read.
+  /// All cache lines are prefetched before the first is read.
   func findUnknown(_ block: SuccessorBlock, count: Int) {
     let keys = block.keys
     let unknown = block.unknown
@@ -140,7 +140,7 @@ struct KeyTable {
 
   private var wordTable: ce_key_table { ce_key_table(slots: words.base, count: words.count, keyBits: size.keyBits) }
 
-  /// Looks up the label of each key. No key may have too many bits.
+  /// No key may have too many bits.
   func find(_ keys: UnsafePointer<UInt64>, count: Int, labels: UnsafeMutablePointer<UInt8>) {
     guard quotients != nil else { return ce_label_keys(wordTable, keys, count, labels) }
     for k in 0..<count { prefetch(keys[k]) }
@@ -196,7 +196,7 @@ struct KeyTable {
 
   // MARK: By slot
 
-  /// Inserts the entries from a range of slots of another table with the same key length.
+  /// The other table must have the same key length.
   func enter(_ slots: Range<Int>, of other: KeyTable) {
     if let quotients, let others = other.quotients { return quotients.enter(slots, of: others) }
     if quotients == nil && other.quotients == nil {

@@ -19,7 +19,6 @@ extension LossyStore {
 
 /// The bookkeeping of a lossy store: how each state was reached, and each worker's expected omissions.
 struct LossRecords {
-  /// The number of words in a packed state.
   let width: Int
   let log: TransitionLog
   private let seed: UInt64

@@ -94,7 +94,6 @@ struct NodeTable {
     shared.pointee.claims.claim(values, limit: min(shared.pointee.index.byteCount / 8, limit))
   }
 
-  /// Gives back the unused part of a worker's claim.
   func settle(_ claimed: Int, worker: Int) {
     assert(worker >= 0 && worker < workers)
     shared.pointee.claims.giveBack(claimed - cursors[worker].made)

@@ -15,7 +15,7 @@ struct PartKeys {
   unowned(unsafe) let tables: TransitionTables
   unowned(unsafe) let worker: TableWorker
   let table: KeyTable
-  /// The table that interns the halves of long encodings. Nil if every state fits directly in a key.
+  /// Nil if every state fits directly in a key.
   private let nodes: NodeTable.Probe?
   private let halves: UnsafePointer<(ce_numbers, ce_numbers)>
   private let directLimit: UInt64
@@ -106,7 +106,6 @@ struct PartKeys {
   private func left(of key: UInt64) -> UInt64 { (key & ~Self.halvedFlag) &>> Self.nodeBits }
   private func right(of key: UInt64) -> UInt64 { key & (1 << Self.nodeBits - 1) }
 
-  /// Loads the states with these keys as the source states of the worker's next cache lookup.
   func load(_ keys: UnsafePointer<UInt64>, count: Int) {
     guard worker.load(keys, count: count) & Self.halvedFlag != 0 else { return }
     if let nodes {

@@ -64,7 +64,6 @@ struct QuotientSlots {
     list.deallocate()
   }
 
-  /// The number of slots in the table and the overflow list together.
   var count: Int { tableSlots + Int(list.pointee.count) }
   private var tableSlots: Int { lineCount &* Self.lineSlots }
 

@@ -19,7 +19,6 @@ struct StateMove {
   private let rest: [FrontierRun]
   /// The frontier entries at each depth, if the search keeps them.
   private let keptRuns: [[FrontierRun]]
-  /// The number of states at each depth.
   private let counts: [Int]
 
   /// - Parameters:
@@ -42,7 +41,6 @@ struct StateMove {
 
   private var stateCount: Int { counts.reduce(0, +) }
 
-  /// The memory that the uncompressed states and their table will take.
   var bytes: Int { stateCount * source.width * 8 + FullStore.tableBytes(states: stateCount) }
 
   /// - Returns: Nil if the move was abandoned. The target's contents are then meaningless.
@@ -92,8 +90,6 @@ private struct StateCopy {
   let nextIndices: UnsafeMutablePointer<UInt64>
   let work: StoreWork
 
-  /// Copies the states of a level's frontier entries.
-  ///
   /// - Parameter arePartlyCopied: Whether some of these states have been copied already.
   func frontierEntries(_ runs: [FrontierRun], depth: Int, arePartlyCopied: Bool) -> Bool {
     let blocks = runs.flatMap { run in

@@ -71,7 +71,7 @@ protocol SpillableStore: RestorableStore {
 /// are 0.
 protocol SavedStore: StateStore {
   func save(to writer: inout CheckpointWriter) throws(FileError)
-  /// Loads a saved store. This store must be empty.
+  /// This store must be empty.
   func restore(from reader: inout CheckpointReader) throws(FileError)
   /// The number of states that are in memory and not also on disk.
   var newEntryCount: Int { get }

@@ -21,10 +21,10 @@ protocol StateStore {
   /// The number of 32-bit values that a probe records for each source state, to encode its successors faster.
   var memoWidth: Int { get }
 
-  /// A worker's access for lookups and insertions. It is valid until the store grows.
+  /// The probe is valid until the store grows.
   func probe(worker: Int) -> Probe
 
-  /// Claims room for states. Returns false if the store has to grow first.
+  /// Returns false if the store has to grow first.
   func claim(_ states: Int) -> Bool
   /// Gives back the unused part of a worker's claim.
   func settle(_ claimed: Int, inserted: Int, worker: Int)
@@ -60,9 +60,9 @@ protocol StateProbe {
   /// Looks up the keys that a block lists as unknown, and writes the results to its `foundLabels`.
   func findUnknown(_ block: SuccessorBlock, count: Int)
 
-  /// The keys that the transition cache builds from a state's parts, or nil if the store does not use such keys.
+  /// Nil unless the store uses the keys of the transition cache.
   var partKeys: PartKeys? { get }
-  /// The keys of the step cache, or nil if the store does not use such keys.
+  /// Nil unless the store uses the keys of the step cache.
   var contentKeys: ContentKeys? { get }
 
   func load(
@@ -73,7 +73,6 @@ protocol StateProbe {
   /// one by one.
   func loadTogether(_ frontierEntries: UnsafePointer<UInt64>, count: Int, into block: SuccessorBlock) -> Bool
 
-  /// Computes the keys of packed states, by which they are looked up.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>)
 
   /// Computes the keys of new states for which `encode` produced no key. This is optional, and only saves `insert` some
@@ -101,7 +100,7 @@ protocol StateProbe {
 
   /// Accounts for the risk that a new state, which is not being inserted, might have been mistaken for a visited one.
   func weigh(key: UInt64)
-  /// Makes room for another log entry. Returns false if the log cannot be written.
+  /// Returns false if the log cannot be written.
   func ensureLogRoom() -> Bool
   /// Logs how the state that was inserted last was reached, and links its frontier entry to the log.
   func record(_ entry: LogEntry, in frontierEntry: UnsafeMutablePointer<UInt64>)
@@ -178,7 +177,6 @@ enum DepthLabel {
 struct StoreWork {
   let pool: WorkerPool
   let maxBytes: Int
-  /// How long the search has been running.
   let elapsed: Duration
   /// Returns true if the operation should be abandoned. The first worker calls it at short intervals.
   let shouldAbort: () -> Bool

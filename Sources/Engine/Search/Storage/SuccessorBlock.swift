@@ -22,7 +22,6 @@ struct SuccessorBlock {
   /// has led to the next level.
   let isSettled: UnsafeMutablePointer<Bool>
   let reachesNextLevel: UnsafeMutablePointer<Bool>
-  /// The unpacked successors.
   let successors: UnsafeMutablePointer<UInt64>
   let ordinals: UnsafeMutablePointer<UInt32>
   let packed: UnsafeMutablePointer<UInt64>
@@ -90,7 +89,6 @@ struct SuccessorBlock {
     isOutside = memory.allocate(capacity)
   }
 
-  /// Whether every run is non-empty, and the runs together cover exactly `count` successors.
   func hasRuns(_ runCount: Int, successors count: Int) -> Bool {
     var run = 0
     var end = 0
@@ -101,8 +99,8 @@ struct SuccessorBlock {
     return run == runCount && end == count && count <= capacity
   }
 
-  /// Fills `runOf`. It uses a running sum instead of an inner loop for each run, because runs are short and the exit
-  /// from such a loop would usually be mispredicted.
+  /// This uses a running sum instead of an inner loop for each run, because runs are short and the exit from such a
+  /// loop would usually be mispredicted.
   @inline(__always)
   func noteRuns(_ runCount: Int, successors count: Int) {
     runOf.update(repeating: 0, count: count)

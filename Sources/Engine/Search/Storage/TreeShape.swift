@@ -57,7 +57,6 @@ struct TreeShape {
     self.init(width: directWidth, leaves: [], pairs: [], root: (0, 0), splitPoints: [])
   }
 
-  /// Creates a shape that splits each range in the middle.
   init(width: Int, bits: Int) { self.init(width: width, bits: bits) { ($0.lowerBound + $0.upperBound) / 2 } }
 
   /// The split points are in preorder.

@@ -27,7 +27,7 @@ public struct Progress {
     case choosingTrees = "choosing how states are kept"
     case goingOver = "going over to whole states"
 
-    /// The text of the progress line. The raw values are released API, so they cannot be reworded.
+    /// The raw values are released API, so they cannot be reworded.
     package var message: String {
       switch self {
       case .choosingTrees: "optimising state compression"

@@ -8,7 +8,6 @@ import DistCheckRuntime
 /// change.
 struct StoppingCheck: WorkerFeature {
   let workspace: WorkerBlock
-  /// The actions before a view or another abstraction has changed their successors.
   private let writtenActions: [ActionTable]
   /// For each source of the block, whether a step other than a crash has led to another stored state.
   private let leadsElsewhere: UnsafeMutablePointer<Bool> = .allocateLines(capacity: SuccessorBlock.sourceLimit)
@@ -24,7 +23,7 @@ struct StoppingCheck: WorkerFeature {
     workerState.pointee.stopping.seeksStalls(atDepth: workerState.pointee.depth)
   }
 
-  /// Resets the check for a new block. Skips the whole block if a hidden deadlock is already known at a smaller depth.
+  /// Skips the whole block if a hidden deadlock is already known at a smaller depth.
   func beginBlock(sourceCount: Int) {
     assert(sourceCount >= 0 && sourceCount <= SuccessorBlock.sourceLimit)
     leadsElsewhere.initialize(repeating: !seeksStalls, count: sourceCount)

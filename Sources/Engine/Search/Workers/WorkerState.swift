@@ -47,7 +47,6 @@ struct WorkerState {
   var ordinal = 0
   /// The number of successors that the current action has produced so far from the current source state.
   var taken = 0
-  /// The number of successors and of runs gathered so far.
   var count = 0
   var runCount = 0
   /// The number of successors that duplicate a new state in the same block.

@@ -100,7 +100,6 @@ struct ContentCoder {
     for index in 0..<count { append(sorted[index], to: state) }
   }
 
-  /// Puts a message into the first free slot of its network.
   func append(_ message: UInt16, to state: UnsafeMutableRawPointer) {
     let site = messages.networks[Int(messages.facts[Int(message)].network)]
     let count = state.loadUnaligned(fromByteOffset: site.count, as: UInt16.self)

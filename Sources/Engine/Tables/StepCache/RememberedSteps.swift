@@ -68,7 +68,6 @@ final class RememberedSteps {
   private var rowCount: Int = 0
   private var slots: UnsafeMutableBufferPointer<Slot> = RememberedSteps.emptySlots(64)
 
-  /// The parts of the row that is being filled.
   private let steps: FlatList<RememberedStep> = FlatList()
   private let sent: FlatList<UInt16> = FlatList()
   private let branches: FlatList<Branch> = FlatList()

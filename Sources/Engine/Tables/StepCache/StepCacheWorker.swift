@@ -10,7 +10,6 @@ package final class StepCacheWorker {
     package var taken: Int = 0
     /// The last source state in which the action was enabled.
     var source: Int = -1
-    /// The threshold of the action's `VisitedStates`.
     var threshold: UInt64 = 0
   }
 
@@ -46,7 +45,6 @@ package final class StepCacheWorker {
   // The results of `explore`.
   package let sources: FlatList<Source> = FlatList()
   package let keys: FlatList<UInt64> = FlatList()
-  /// The action that leads to each key.
   package let actions: FlatList<UInt16> = FlatList()
   package let tallies: UnsafeMutableBufferPointer<Tally>
   /// The number of steps that lead back to their source.
@@ -275,7 +273,6 @@ package final class StepCacheWorker {
     }
   }
 
-  /// Runs actions on the whole state.
   @inline(never)
   private func run(_ direct: UInt64, in content: ContentCoder.Content) -> Bool {
     coder.write(content, to: sourceState)
@@ -339,7 +336,7 @@ package final class StepCacheWorker {
     source.leadsElsewhere = source.leadsElsewhere || key != sourceKey
   }
 
-  /// Completes the keys with the numbers of their lists. The new lists are added together, to take the lock only once.
+  /// The new lists are added together, to take the lock only once.
   private func numberLists() -> Bool {
     let numbers = coder.lists
     let all = unnumbered.elements

@@ -27,7 +27,7 @@ extension Model {
       + accepted
   }
 
-  /// The name of the model's type, without its sizes. It can differ from the specification that lists the model.
+  /// The name has no sizes. It can differ from the specification that lists the model.
   var specificationName: String { "\(type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? "" }
 
   var traits: ModelTraits {

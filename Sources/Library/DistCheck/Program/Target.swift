@@ -15,7 +15,7 @@ extension ModelTask {
   var model: Model { target.model }
   var specification: String { channel.request.path }
 
-  /// The LLVM IR in a file; nil if the program cannot read its own executable.
+  /// Returns nil if the program cannot read its own executable.
   func programCode(at path: String) -> ProgramCode? { ProgramCode(path: path, specification: specification) }
 }
 

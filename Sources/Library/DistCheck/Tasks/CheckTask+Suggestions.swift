@@ -10,7 +10,6 @@ extension CheckTask {
     return (try? target.duringSearch.system()).flatMap { GrowthWalk.run(on: $0) { .now > deadline } }
   }
 
-  /// Adds advice about a field that grows forever, unless the result already names that field.
   func addGrowth(to result: inout CheckResult, within time: Duration) {
     guard let growth = growth(within: time),
       !result.remarks.contains(where: { $0.text.contains("\(growth.field) seems") }),

@@ -98,7 +98,7 @@ struct CheckTask: ModelTask {
   private var reducesCalls: Bool { request.options.mergesCalls }
   private var wantsReduction: Bool { request.reductionCode != nil || request.reductionFile != nil }
 
-  /// Rejects options that conflict with the model, before any time is spent on an analysis.
+  /// This runs before any time is spent on an analysis.
   private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
     var requestedFeatures = checker(of: system).requestedFeatures
     for reduction in SearchFeature.reductions {

@@ -23,7 +23,6 @@ struct ExplainTask: ModelTask {
     self.system = system
   }
 
-  /// The maximum number of states to examine when the request does not name a single state.
   private static let maxStates = 10_000
 
   func run() throws(Event.Failure) {

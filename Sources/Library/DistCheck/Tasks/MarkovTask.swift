@@ -91,7 +91,6 @@ struct MarkovTask: ModelTask {
 }
 
 extension TransitionSystem {
-  /// Notes for the report about rates that may not mean what the user expects.
   var rateNotes: [String] {
     actions.filter { $0.rate != nil && $0.takesMessage != nil }.map {
       "identical messages count as one instance of \($0.name), so extra copies do not increase its rate"

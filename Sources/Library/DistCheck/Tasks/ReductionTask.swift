@@ -12,7 +12,6 @@ struct ReductionTask: ModelTask {
   let code: String
   var timeoutMilliseconds: Int?
 
-  /// Writes the guard filter to a file, for a search in another process to read.
   func writeGuardFilter(to path: String) throws(Event.Failure) {
     let system = try target.unlimited.system()
     guard let program = programCode(at: code) else {

@@ -99,8 +99,8 @@ struct SampleTask: ModelTask {
     ])
   }
 
-  /// Runs a time-limited search. A long search tries symmetry reduction first if the specification declares
-  /// interchangeable identities, because it could not otherwise get deep enough for many nodes to form a quorum.
+  /// A long search tries symmetry reduction first if the specification declares interchangeable identities, because it
+  /// could not otherwise get deep enough for many nodes to form a quorum.
   private func search(_ searched: TransitionSystem, for time: Duration, usesCaches: Bool = true) -> CheckResult {
     var end = ContinuousClock.now + time
     var bounds: Bounds { Bounds(maxStates: isLong ? 10_000_000 : 100_000, timeout: max(end - .now, .seconds(1))) }
@@ -188,8 +188,8 @@ struct SampleTask: ModelTask {
     return violation(of: searched, within: first, for: .seconds(searchSeconds))
   }
 
-  /// Runs a short search. It sends a line that says whether all properties hold, or describes an evaluation error. It
-  /// sends a report only if a property is violated.
+  /// Sends a line that says whether all properties hold, or describes an evaluation error. It sends a report only if a
+  /// property is violated.
   private func search(since start: ContinuousClock.Instant) {
     var searched = system
     searched.properties = claims.filter { !$0.isStrengthening }

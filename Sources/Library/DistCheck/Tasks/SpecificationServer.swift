@@ -102,7 +102,7 @@ final class SpecificationServer {
     }
   }
 
-  /// Applies an event, and returns a summary of the resulting states. It throws if the event does not fit.
+  /// Throws if the event does not fit.
   private func follow(_ event: JSON, of follower: LogFollower) throws(Refusal) -> JSON {
     let observation = try observation(event, follower)
     switch follower.tracker.advance(observation) {

@@ -51,7 +51,6 @@ struct CallPolicy {
   var retries: Bool { waits > 1 || isEndless }
   var givesUp: Bool { timesOut && !isEndless }
 
-  /// Remarks about the call's arguments that have no effect.
   var argumentRemarks: [String] {
     [
       (hasTimeout && isEndless, "the timeout: closure never runs, because attempts: .max retries forever"),
@@ -62,7 +61,6 @@ struct CallPolicy {
 }
 
 extension Endpoint {
-  /// Whether this delivery is a reply for which a process is waiting at this call.
   @inlinable @inline(__always)
   func isAwaited<Identity, Locals>(
     _ receipt: Int, by process: Me<Identity, Locals>.Type, _ policy: CallPolicy,
@@ -77,7 +75,6 @@ extension Endpoint {
       && policy.isWaiting(at: process.line(of: caller(message.caller), in: state, step), step)
   }
 
-  /// Builds the actions of a call to a single target.
   @inlinable @inline(__always)
   func call<Identity, Locals>(
     _ name: String, _ policy: CallPolicy, into path: PartialKeyPath<Locals>?, _ file: String, _ line: Int,

@@ -42,7 +42,7 @@ struct Endpoint<
     return of(state).pointee.isDeliverable(at: index) ? of(state).pointee.requests.elements[index] : nil
   }
 
-  /// Sends a request, unless its target has crashed permanently. Such requests would only fill the network.
+  /// A request is not sent if its target has crashed permanently, because it would only fill the network.
   @inlinable @inline(__always)
   func send(
     _ request: Request, along route: Address, _ step: UnsafeMutablePointer<StepTable>, in state: UnsafeMutableRawPointer

@@ -157,7 +157,6 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
 }
 
 extension Endpoint {
-  /// Builds the step in which a target takes a request.
   @inlinable @inline(__always)
   func take<Identity, Locals>(
     _ name: String, _ fault: FaultKind?, _ file: String, _ line: Int, _ step: UnsafeMutablePointer<StepTable>,

@@ -97,7 +97,6 @@ struct ServerTable {
     return false
   }
 
-  /// Whether the given process is the only one that can take a request now.
   @_alwaysEmitIntoClient @inline(never)
   func isOnly(for own: Int, of role: Int, _ request: Int, in state: UnsafeRawPointer) -> Bool {
     var isAccepted = false

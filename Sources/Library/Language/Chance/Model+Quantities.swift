@@ -35,8 +35,6 @@ extension Model {
     return digits == "∞" || parts.allSatisfy { !$0.isEmpty && $0.allSatisfy { $0.isASCII && $0.isNumber } }
   }
 
-  /// Attaches the model's expectations to the system's quantities, and removes the quantities that the model does not
-  /// check.
   func addClaims(to system: inout TransitionSystem) throws(SpecificationError) {
     for (name, claim) in claims {
       guard let index = system.quantities.firstIndex(where: { $0.question.name == name }) else {

@@ -19,7 +19,7 @@ package struct GlobalVariables {
     var isToken: Bool { symbol.hasSuffix("_Wz") }
   }
 
-  /// The variables of this process, or nil if they have not been recorded.
+  /// Nil until `record` has recorded the variables.
   nonisolated(unsafe) private(set) static var recorded: GlobalVariables?
 
   private var variables: [Variable] = []

@@ -48,7 +48,7 @@ struct HashTable {
 
   private static func bit(element: Int, position: Int) -> UInt64 { 1 << UInt64(element * smallCount + position) }
 
-  /// Sets the seed of a set or a dictionary that has just reserved its capacity, and has no elements yet.
+  /// The table must have just reserved its capacity, and have no elements yet.
   static func setSeed<Table>(_ seed: Int, of table: borrowing Table) {
     TableStorage(at: storage(of: table)).seed = seed
   }

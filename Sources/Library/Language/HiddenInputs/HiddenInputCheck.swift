@@ -79,7 +79,6 @@ final class HiddenInputCheck {
 
   // MARK: Copies
 
-  /// Whether each copy has constants of its own.
   var runsInitializers: Bool { declare != nil }
 
   func unverifiedCopy(_ change: (Model) -> Model = { $0 }) -> ModelCopy? {
@@ -110,7 +109,6 @@ final class HiddenInputCheck {
     return !hasOtherObjects && searched.outline == copy.digest.outline ? searched : nil
   }
 
-  /// Throws for the first part whose hashes differ.
   func compare(_ left: [UInt64], _ right: [UInt64], of parts: [BehaviourDigest.Part], inState index: Int)
     throws(Difference)
   {

@@ -25,7 +25,6 @@ final class ModelCopy {
     digest = BehaviourDigest(system)
   }
 
-  /// Runs the body with the copy's globals in place.
   func run<Result>(_ body: (BehaviourDigest) -> Result) -> Result {
     guard let globals else { return body(digest) }
     let outer = globals.contents
@@ -38,7 +37,6 @@ final class ModelCopy {
     return body(digest)
   }
 
-  /// Whether the latest call of `run` has initialised or changed a global.
   var hasTouchedGlobals: Bool { earlierContents != contents }
 
   var assignedGlobals: [GlobalVariables.Declaration] {

@@ -23,7 +23,6 @@ final class OrderCheck {
   private let constants: [(offset: Int, codec: ImageCodec)]
   private var copies: [ModelCopy] = []
   private lazy var searched: BehaviourDigest? = check.searchedDigest(comparableWith: copies[0])
-  /// Whether the copies have tables of their own.
   private var copiesDiffer: Bool = false
   /// The number of copies that it takes to cover their own tables.
   private var minRounds: Int = 1

@@ -55,7 +55,6 @@ struct RandomNumberCheck {
     }
   }
 
-  /// Tests the initialisers of the constants, and the initial states.
   private func testSetup() throws(Difference) {
     func hash(_ seed: UInt64) -> UInt64 {
       guard let copy = FixedRandomNumbers.fromStart(ofSequence: seed, { check.unverifiedCopy() }) else { return 0 }

@@ -52,7 +52,6 @@ final class Reordering {
   private var occurrences: [Occurrence] = []
   private var isDecoding: Bool = false
   private var decodedTables: [Unmanaged<AnyObject>] = []
-  /// Undoes the changes to objects at the end of a round.
   private var restorations: [() -> Void] = []
   /// Memory that stays allocated for a few rounds, so that `malloc` returns other addresses.
   private var blocks: [UnsafeMutableRawPointer] = []

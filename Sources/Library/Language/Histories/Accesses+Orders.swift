@@ -73,7 +73,6 @@ extension Accesses {
 }
 
 extension Accesses.Order {
-  /// The transitive closure of this order.
   var closed: Self {
     var order = self
     for middle in Accesses.Operation.all {

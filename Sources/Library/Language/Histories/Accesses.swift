@@ -103,7 +103,6 @@ extension Accesses {
     /// The end time, which is 0 until the operation has returned.
     @usableFromInline var end: UInt8 = 0
 
-    /// Creates the span of an operation that has not returned yet.
     @usableFromInline
     init(from begin: UInt8 = 0) { self.begin = begin }
 

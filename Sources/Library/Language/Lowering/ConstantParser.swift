@@ -40,7 +40,7 @@ struct ConstantParser {
     try layout.image { target throws(ConstantError) in try store(text, layout, at: target) }
   }
 
-  /// Writes the image of a value to zeroed memory.
+  /// The target must be zeroed memory.
   private func store(_ text: Substring, _ layout: Layout, at target: UnsafeMutableRawPointer) throws(ConstantError) {
     if let pooled = layout.pooled { return try store(text, layout, pooled, at: target) }
 

@@ -8,7 +8,7 @@ package struct Constant {
   var offset: Int
   var layout: Layout
 
-  /// The constants of a type, in the order of their declaration. Properties whose type is not finite are left out.
+  /// The constants are in the order of their declaration. Properties whose type is not finite are left out.
   package static func all(of type: Any.Type) -> [Constant] {
     StoredProperty.all(of: type).compactMap { property in
       Layout.ofFinite(property.type).map { Constant(name: property.name, offset: property.offset, layout: $0) }

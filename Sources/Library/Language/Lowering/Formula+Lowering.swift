@@ -44,7 +44,6 @@ extension Formula {
 }
 
 extension TemporalProperty.Atom {
-  /// The disjunction of two atoms of the same kind.
   fileprivate func or(_ other: Self) -> Self {
     switch (self, other) {
     case (.state(let first), .state(let second)): .state { first($0) || second($0) }

@@ -14,7 +14,6 @@ final class InertnessTest {
 
   /// A test case that delivers one late request to one target.
   struct Probe {
-    /// The index of the `LateRequests.Kind` that the probe tests.
     var kind: Int
     var request: UnsafeBufferPointer<UInt8>
     var list: RequestList
@@ -113,7 +112,6 @@ final class InertnessTest {
     }
   }
 
-  /// Puts a request into its list as the only element.
   private func place(_ request: UnsafeBufferPointer<UInt8>, in state: UnsafeMutableRawPointer, _ list: RequestList) {
     list.request(0, in: state).update(from: request.baseAddress!, count: request.count)
     state.storeBytes(of: 1, toByteOffset: list.countOffset, as: UInt16.self)

@@ -21,7 +21,6 @@ final class LateRequests: RequestDropping {
     let bodies: [[UInt8]]
   }
 
-  /// The name of the invariant that tests whether the dropped requests really have no effect.
   static let testName: String = "dropped requests change nothing"
 
   /// The maximum number of test requests. Each one adds the cost of one step to every state.

@@ -30,7 +30,6 @@ extension LoweredRole {
     ][min(action, 2)]
   }
 
-  /// The control flow of an action that moves all threads of a process at once, such as a crash.
   private func flow(to jumps: UnsafePointer<Jump>) -> Flow {
     Flow(
       sources: Array(0..<threads.count * RoleTable.maxLines),

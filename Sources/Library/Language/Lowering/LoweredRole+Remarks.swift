@@ -46,7 +46,6 @@ extension LoweredRole {
     }.map(\.name)
   }
 
-  /// Remarks about the parts of the role that have no effect, or a surprising one.
   func remarks(initialStates: [[UInt64]]) -> [(location: SourceLocation, text: String)] {
     var remarks: [(location: SourceLocation, text: String)] = []
     func remark(_ text: String, at location: SourceLocation? = nil) {

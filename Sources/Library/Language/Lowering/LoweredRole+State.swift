@@ -1,7 +1,6 @@
 import DistCheckKernel
 
 extension LoweredRole {
-  /// Adds the program counters to the layout of the processes.
   func describe(_ layout: inout Layout) {
     var entry = if case .map(_, let value) = layout.kind { value } else { layout }
     let locals = entry.storedFields.map { local in

@@ -3,7 +3,7 @@ import DistCheckKernel
 /// A role after lowering: its lines are numbered, its tables are filled in, and its actions are available.
 struct LoweredRole {
   struct Thread {
-    /// The thread's name, or nil for the only thread of a role without routines.
+    /// Nil for the only thread of a role without routines.
     let name: String?
     var graph: ProgramGraph
     let isDaemon: Bool
@@ -46,7 +46,6 @@ struct LoweredRole {
   }
 
   let declaration: RoleDeclaration
-  /// The name of the role's field in the state.
   let name: String
   private(set) var threads: [Thread] = []
   /// Whether a thread's first line depends on a condition on the locals. If so, program counter 0 is an extra location

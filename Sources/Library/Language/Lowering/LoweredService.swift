@@ -8,7 +8,6 @@ struct LoweredService {
 
   let site: Layout.Site
   let declaration: ServiceDeclaration
-  /// The role that each port belongs to.
   private(set) var callers: [LoweredRole] = []
   private var addresses = ServiceAddresses()
   /// Whether this service lets requests arrive in orders that 0.3.0 did not explore.

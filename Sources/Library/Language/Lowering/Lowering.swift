@@ -307,12 +307,11 @@ private protocol AnyID {}
 extension ID: AnyID {}
 
 extension Layout {
-  /// Describes a value as reports show it.
   package func value<T>(of value: T) -> Value {
     withMemory(of: value) { self.value(at: $0, as: T.self) }
   }
 
-  /// Encodes a state as the words that the engine works on. The unused bytes of the last word are zero.
+  /// The unused bytes of the last word are zero.
   package func words<T>(of value: T) -> [UInt64] {
     var words = [UInt64](repeating: 0, count: words)
     words.withUnsafeMutableBytes { target in

@@ -43,7 +43,6 @@ struct ProgramGraph {
     var exits: [ProgramNode.Exit: Point] = [:]
     /// The location of the enclosing `Either`, if one of its branches begins here.
     var choice: SourceLocation?
-    /// Whether the innermost loop is a Swift `for` loop.
     var isInFor = false
     var isConditional = false
     /// The steps that choose the elements of the enclosing `ForEach` loops, outermost first.
@@ -277,8 +276,6 @@ struct ProgramGraph {
     throw refusal("Goto: there is no line \"\(goto.name)\" in scope", at: goto.location)
   }
 
-  /// The jump from a point to the next line.
-  ///
   /// - Parameter counter: Maps a line to its value of the program counter.
   func jump(from start: Point, _ counter: (Int) -> Int) throws(SpecificationError) -> Jump {
     var decisions: [Decision] = []

@@ -14,7 +14,6 @@ struct ProgramLowering {
   private(set) var threads: [Int: Int] = [:]
   /// For each step of a program, the indices of its actions, in the order of `ProgramStep.actions`.
   private(set) var actionsOfSteps: [ObjectIdentifier: [Int]] = [:]
-  /// The indices of the actions that lose messages, one for each service.
   private(set) var losses: Range<Int> = 0..<0
   private(set) var layout: Layout
   private(set) var initialStates: [[UInt64]]

@@ -17,11 +17,9 @@ final class RaceDetector {
     let thread: Int
     /// The bit mask of the lines to which the condition leads.
     let lines: UInt64
-    /// The jumps that pass through the condition.
     var jumps: [Jump]
     /// For each shared local, whether the condition reads it.
     var isRead: [Bool]
-    /// Whether the condition uses a computed property.
     var isComputed: Bool = false
     var canFail: Bool = false
     /// The lines at which a race can go unnoticed, because the condition uses a computed property and only its known

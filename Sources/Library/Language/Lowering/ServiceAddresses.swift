@@ -10,7 +10,7 @@ struct ServiceAddresses {
   var callers: [(name: String, identity: Layout?)] = []
   /// Whether requests need the `endsConnection` flag.
   var marksEnds = false
-  /// The name of the method, or nil for a service.
+  /// Nil for a service.
   var method: String?
   /// Whether the method needs to track running `CallAll`s, and requests that multi-step handlers are working on.
   var hasRounds = false

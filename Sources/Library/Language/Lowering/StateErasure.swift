@@ -42,7 +42,6 @@ final class StateErasure: Erasure {
     roles[role].resettable & ~watched[role] & ~(index < live[role].count ? live[role][index] : 0)
   }
 
-  /// Whether the search can reset any local of this role as dead.
   private func resets(_ role: Int) -> Bool {
     let anywhere = roles[role].threads.enumerated().map { number, thread in
       thread.graph.lines.indices.reduce(0) { $0 | dead(role, at: number * RoleTable.maxLines + $1) }

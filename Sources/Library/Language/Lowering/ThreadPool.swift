@@ -6,9 +6,7 @@ import DistCheckKernel
 /// interchangeable if an earlier request can leave something on a thread's connection, or if fairness treats them
 /// differently. Then any idle thread can take a request, just as if the handler were written several times.
 struct ThreadPool {
-  /// For each thread, the step that takes a request.
   private var firstSteps: [UnsafeMutablePointer<StepTable>] = []
-  /// For each thread, the indices of its actions.
   private var actions: [[Int]] = []
   /// Whether a thread's earlier requests or replies can affect its next call.
   private var hasOwnConnections: Bool = false
@@ -39,9 +37,7 @@ struct ThreadPool {
     }
   }
 
-  /// Configures whether the threads must leave a request to an earlier idle thread.
-  ///
-  /// - Returns: Whether any idle thread can take a request.
+  /// Returns whether any idle thread can take a request.
   func chooseIdleThreads(given all: [ActionTable]) -> Bool {
     let isAnyThread = hasOwnConnections || fairnessTellsThreadsApart(all)
     for (number, step) in firstSteps.enumerated() { step.pointee.preferredThreads = isAnyThread ? 0 : number }

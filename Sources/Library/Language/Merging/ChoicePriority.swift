@@ -57,7 +57,6 @@ final class ChoicePriority {
     choices.filter { hasPriority(thread: $0.thread, line: $0.line) }.flatMap { $0.branches.map(\.step.action) }
   }
 
-  /// Whether some thread is at a choice that has priority.
   func isPending(in state: UnsafeRawPointer) -> Bool {
     for thread in threads.indices where lines[thread] != 0 {
       for process in 0..<threads[thread].processCount

@@ -14,7 +14,6 @@ struct LineQueries {
   @inlinable @inline(__always)
   func note(_ line: UInt8, of thread: Int) { observations.note(Self.question(Int(line), of: thread)) }
 
-  /// The bit mask of each line of a thread that has been tested.
   func testedLines(of thread: Int) -> [UInt64] {
     (0..<RoleTable.maxLines).filter { observations.wasAsked(Self.question($0, of: thread)) }.map { 1 << UInt64($0) }
   }

@@ -7,8 +7,7 @@ struct MergedStep {
   let action: Int
   /// The action, without the renumbering of counters.
   let expand: Closure
-  /// The test of whether the step is private. It is nil for the step in which a `ForEach` takes its next element, which
-  /// runs no closure.
+  /// Nil for the step in which a `ForEach` takes its next element, which runs no closure.
   let probe: Closure?
   let table: UnsafeMutablePointer<StepTable>
   /// The program counters at which the step's call waits. Empty if the step belongs to no call.
@@ -77,7 +76,7 @@ struct MergedService {
   let replies: ReplyList
   /// For each port, the index of its thread in `StepMerger.threads`.
   let callers: UnsafeBufferPointer<Int>
-  /// The action that loses a message, or nil if the transport loses none.
+  /// Nil if the transport loses no messages.
   let loss: Closure?
   /// Whether a state with more late requests of this service covers one with fewer.
   let isCovered: Bool

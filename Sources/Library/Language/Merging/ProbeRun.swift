@@ -63,7 +63,7 @@ struct ProbeRun {
 extension Closure {
   func holds(_ first: UnsafeRawPointer, _ second: UInt64 = 0) -> Bool { call(first.word, second) & 1 == 1 }
 
-  /// Takes one instance of an action, and returns whether it was enabled.
+  /// Returns whether the instance was enabled.
   func take(_ ordinal: Int, from state: UnsafeRawPointer, into successor: UnsafeMutableRawPointer, stride: Int) -> Bool
   {
     var taken: UInt32 = 0

@@ -48,7 +48,6 @@ final class RequestDrain {
     let messageOffset: (UnsafeRawPointer, Int) -> Int?
   }
 
-  /// The arguments of `runProbes`, which reach it through a C function.
   private struct Arguments {
     let drain: Unmanaged<RequestDrain>
     let state: UnsafeRawPointer

@@ -3,7 +3,7 @@ import DistCheckKernel
 /// The requests of a service that differ only in their identities and in one counter. Symmetry and the renumbering of
 /// counters turn these requests into each other, so a search has to treat them all alike.
 struct RequestShape: Hashable {
-  /// The most probes that a search runs in each state, since each costs as much as a step.
+  /// Each probe costs as much as a step.
   static let maxProbes: Int = 32
 
   /// The index in `ProgramLowering.services`.

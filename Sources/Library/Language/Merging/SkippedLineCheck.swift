@@ -23,8 +23,7 @@ final class SkippedLineCheck {
     var value: Bool?
   }
 
-  /// The maximum number of combinations of skipped lines to try in one state. Beyond it, not merging the steps is
-  /// cheaper.
+  /// Beyond this many combinations in one state, not merging the steps is cheaper.
   private static let maxCombinations: Int = 256
 
   private let holds: (UnsafeRawPointer) -> Bool
@@ -45,7 +44,6 @@ final class SkippedLineCheck {
     stateSize = merger.stateSize
   }
 
-  /// The value of the property in the state itself.
   func value(in state: UnsafeRawPointer) -> Bool {
     var own: Bool?
     let hasAsked = ProcessObservations.listening { own = evaluate(state) }

@@ -153,7 +153,6 @@ final class StepMerger {
     }
   }
 
-  /// The process whose program counters a step has changed.
   private func mover(from source: UnsafeRawPointer, to state: UnsafeRawPointer, by origin: Origin) -> Int? {
     var mover: Int?
     for thread in threads {

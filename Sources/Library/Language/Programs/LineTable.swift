@@ -23,7 +23,6 @@ struct LineSet: Equatable {
     return (lower | upper) & 1 != 0
   }
 
-  /// The bit mask of one thread's lines.
   func lines(of thread: Int) -> UInt64 { [first, second, third, fourth][thread] }
 
   mutating func insert(_ line: Int, of thread: Int) {
@@ -77,7 +76,7 @@ struct LineTable {
     unsafeBitCast(type, to: UnsafeRawPointer.self) + (1 | Int(program) &<< 48)
   }
 
-  /// Hashes a name. If the name is a literal, the compiler computes the hash.
+  /// If the name is a literal, the compiler computes the hash.
   @inlinable @inline(__always)
   static func hash(_ name: UnsafePointer<UInt8>, count: Int) -> UInt64 {
     var hash: UInt64 = 0xCBF2_9CE4_8422_2325
@@ -144,7 +143,7 @@ struct LineTable {
     }
   }
 
-  /// Registers a program for a type of processes, unless an equal program is already registered.
+  /// An equal program is registered only once.
   ///
   /// - Returns: The value for `ProcessHeader.program` and the table, or nil if too many programs are registered.
   static func register(

@@ -267,7 +267,6 @@ extension Me {
     return line(after: jump)
   }
 
-  /// Ends a step at a known line.
   @inlinable @inline(__always)
   func stay(
     at next: UInt8, in successor: UnsafeMutableRawPointer, from source: UnsafeRawPointer,
@@ -348,7 +347,6 @@ extension Me {
     me.go(all: role.pointee.crashes, in: successor, from: source, role)
   }
 
-  /// Resets the non-durable locals to the values that the process has after a restart.
   @inlinable @inline(__always)
   mutating func forget(_ role: UnsafePointer<RoleTable>) {
     unset &= role.pointee.durable

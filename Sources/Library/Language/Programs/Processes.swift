@@ -188,7 +188,6 @@ extension ProcessEntry: BitwiseCopyable where Locals: BitwiseCopyable {}
 struct ProcessHeader: BitwiseCopyable {
   /// The first byte of each value that something outside the program reads, and of the local that contains it.
   @usableFromInline var watched: UInt64 = 0
-  /// Whether dead locals are reset.
   @usableFromInline var isErased = false
   /// Distinguishes the programs that processes of one type have in different models. It is 0 when the command runs a
   /// model, because the command runs one at a time.

@@ -27,7 +27,6 @@ struct RoleTable {
   @usableFromInline let isDurable: UnsafeMutablePointer<UInt8>
   /// The locals that each process has after a crash, stored consecutively.
   @usableFromInline let restarted: UnsafeMutablePointer<UInt8>
-  /// The bytes of the durable locals.
   @usableFromInline var durable: UInt64 = 0
   /// For each thread, the jump to its first line, and the jump that it takes in a crash.
   @usableFromInline let starts = UnsafeMutablePointer<Jump>.allocate(capacity: maxThreads)

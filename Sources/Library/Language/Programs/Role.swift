@@ -84,7 +84,6 @@ final class RoleDeclaration {
     UnsafeRawPointer
   ) -> Bool
 
-  /// The type of the role's `Processes`.
   let type: Any.Type
   let offset: Int
   let table: UnsafeMutablePointer<RoleTable>

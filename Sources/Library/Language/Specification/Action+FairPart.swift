@@ -79,7 +79,7 @@ extension ActionTable {
 /// Recovers the parameter values of an instance from the action's `InstanceIdentity`.
 struct InstanceArguments {
   private let identity: InstanceIdentity
-  /// The number of values of each parameter. It is cached because computing it allocates memory.
+  /// The counts are cached, because computing them allocates memory.
   private let counts: [Int]
 
   init(_ identity: InstanceIdentity) {

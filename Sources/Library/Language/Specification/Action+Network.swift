@@ -6,7 +6,6 @@ extension Network {
   @inlinable @inline(__always)
   var receiptCount: Int { transport.duplicates ? elements.count &* 2 : elements.count }  // a capacity is at most 65,535
 
-  /// The index of the message that a receipt delivers, and whether the message stays in the network.
   @inlinable @inline(__always)
   func receipt(_ ordinal: Int) -> (index: Int, stays: Bool) {
     transport.duplicates ? (ordinal &>> 1, ordinal & 1 == 1) : (ordinal, transport.isGrowing)
@@ -15,7 +14,6 @@ extension Network {
   @inlinable @inline(__always)
   func isDuplication(_ ordinal: Int) -> Bool { transport.duplicates && ordinal & 1 == 1 }
 
-  /// Returns the message of a receipt, and removes it from the network unless the receipt says that it stays.
   @inlinable @inline(__always)
   mutating func receive(_ ordinal: Int) -> Message {
     let (index, stays) = receipt(ordinal)

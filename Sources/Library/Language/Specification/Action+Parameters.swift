@@ -115,7 +115,7 @@ func combinations<each P: Finite>(_ types: repeat (each P).Type) -> Int {
   return product
 }
 
-/// The number of action instances, which is `owners * slots`. It is an evaluation error if the ordinals exceed 32 bits.
+/// It is an evaluation error if the ordinals exceed 32 bits.
 @inlinable @inline(__always)
 func instances(_ owners: Int, _ slots: Int) -> Int {
   let (product, isTooLarge) = owners.multipliedReportingOverflow(by: slots)
@@ -125,7 +125,7 @@ func instances(_ owners: Int, _ slots: Int) -> Int {
   return product
 }
 
-/// The maximum number of instances of an action, whose ordinals have 32 bits.
+/// Ordinals have 32 bits.
 @inlinable @inline(__always)
 var maxInstances: Int { 1 << 32 }
 
@@ -298,7 +298,7 @@ extension Finite {
   }
 }
 
-/// Copies a value with its padding and unused payload bytes cleared, and returns its size.
+/// Padding and unused payload bytes are cleared. Returns the size of the value.
 @inlinable @inline(__always)
 func write<T>(_ value: T, to bytes: UnsafeMutableRawPointer) -> Int {
   UnusedBytes.write(value, to: bytes)

@@ -41,7 +41,6 @@ enum InstanceLoop<State> {
     return -1
   }
 
-  /// The size of the largest container that any value of the first parameter selects.
   @inlinable @inline(__always)
   static func maxSlots<A: Finite, Elements: Choosable>(
     _ source: UnsafeRawPointer, _ elements: (borrowing State, A) -> Elements

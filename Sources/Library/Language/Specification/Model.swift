@@ -17,7 +17,6 @@ public struct Model {
   public private(set) var expectation = Expectation(outcome: .holds)
   /// Whether states that differ only by an exchange of interchangeable identities are explored once.
   public private(set) var isSymmetric = false
-  /// Whether the model is searched with any number of messages in flight.
   package private(set) var hasAnyMessages: Bool = false
   /// Whether the model is too slow for everyday runs, and is checked only on request.
   public private(set) var isNightly = false
@@ -27,7 +26,7 @@ public struct Model {
   /// Overrides of the fairness that the actions declare. If several name the same action, the last one wins.
   package private(set) var fairness: [(actions: [String], fairness: Fairness)] = []
   package private(set) var faultBudget = FaultBudget.unlimited
-  /// The names of the properties to check. If the list is empty, all properties are checked.
+  /// If the list is empty, all properties are checked.
   package private(set) var checked: [String] = []
   package var claims: [(quantity: String, claim: Question.Claim)] = []
   /// Whether the `Inductive` properties are kept.
@@ -341,7 +340,7 @@ public struct Expectation: Equatable {
     ].compactMap { $0 }
   }
 
-  /// The outcomes of a search. Several properties can be violated at the same depth.
+  /// Several properties can be violated at the same depth.
   private static func outcomes(of result: CheckResult) -> [Outcome] {
     switch result.verdict {
     case .holds: [.holds]

@@ -15,7 +15,6 @@ struct Combinations<Values> {
     self.values = values
   }
 
-  /// The single combination of an action that has no `for:` parameters.
   @usableFromInline
   init() where Values == Void { self.init(count: 1, parameters: []) { _ in } }
 
@@ -91,7 +90,6 @@ extension InstanceLoop {
       effect: { s, _, index, pair in effect(s, owner(index), pair.0, pair.1) })
   }
 
-  /// Builds an action that chooses from three collections, in the same way as `choosingTwice`.
   @inlinable
   static func choosingThrice<First: Sequence, Second: Sequence, Third: Sequence>(
     _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?,

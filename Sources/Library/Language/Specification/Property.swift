@@ -75,8 +75,7 @@ public struct Property<State> {
 
   var hasTable: Bool { view == nil && abstractView == nil && quantity == nil && result == nil }
 
-  /// A copy of a quantity with modified settings. Lowering rejects the result if the property is not a numeric
-  /// quantity.
+  /// Lowering rejects the result if the property is not a numeric quantity.
   func changing(_ change: (inout Question) -> Void) -> Property {
     guard var quantity, quantity.question.kind != .almostSurely else {
       return Property(name, location, claim: .noQuantity)

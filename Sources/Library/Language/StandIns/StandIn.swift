@@ -22,7 +22,6 @@ class StandIn {
   let name: String
   /// The pointer that an `UnsafeContinuation` or a `Task` consists of.
   let identity: UnsafeRawPointer
-  /// Identifies the thread that uses the object.
   private let thread: UnsafeRawPointer = UnsafeRawPointer(ce_current_recorder())
 
   init(_ name: String, identity: UnsafeRawPointer) {

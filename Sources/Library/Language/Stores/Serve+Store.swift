@@ -85,7 +85,7 @@ final class StoreDeclaration {
 
   let name: String
   let key: any Finite.Type
-  /// The number of changes that the store keeps, or nil for a store without a history.
+  /// Nil for a store without a history.
   let history: Int?
   /// The cleanup that releases the leases of a crashed process, or nil if leases have no holders.
   let endOfLeases: Cleanup?

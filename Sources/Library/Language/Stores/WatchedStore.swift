@@ -69,7 +69,6 @@ public struct WatchedStore<
     age < changes.count ? changes[changes.count &- 1 &- age].revision : compacted
   }
 
-  /// The entries as they were before the last `age` changes.
   @inlinable
   func list(changesAgo age: Int) -> Map<Key, keys, CacheEntry<Value>> {
     var list = Map<Key, keys, CacheEntry<Value>> { CacheEntry(entries[$0].value, entries[$0].version) }

@@ -18,7 +18,7 @@ extension Elements {
     Self.canBeSplit ? withUnsafePointer(to: self) { Self.has(element, in: $0) } : position(of: element).isPresent
   }
 
-  /// Inserts an element, keeping the elements sorted by their bytes.
+  /// Keeps the elements sorted by their bytes.
   @inlinable
   mutating func add(_ element: Element, isSet: Bool, full: StaticString) {
     guard Self.canBeSplit else { return insertInOrder(element, isSet: isSet, full: full) }

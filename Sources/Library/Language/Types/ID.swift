@@ -114,7 +114,6 @@ extension ID: LayoutDescribing {
     return layout
   }
 
-  /// Describes the kind for symmetry reduction.
   @usableFromInline package static var kind: Layout.IdentityKind {
     Layout.IdentityKind(name: "\(Kind.self)", count: size, type: Kind.self)
   }

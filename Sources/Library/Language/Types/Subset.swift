@@ -50,7 +50,7 @@ public struct Subset<Element: Finite>: BitwiseCopyable, Hashable {
     return 1 &<< UInt64(truncatingIfNeeded: ordinal)  // at most 63
   }
 
-  /// Checks that the elements fit into 64 bits. The compiler evaluates this check, so it costs nothing when it passes.
+  /// The compiler evaluates this check, so it costs nothing when it passes.
   @inlinable
   static func checkSize() {
     if Element.count > 64 {

@@ -76,7 +76,6 @@ extension Transport: CustomReflectable {
 }
 
 extension Transport: LayoutDescribing {
-  /// The names of all combinations of order, loss and duplication.
   static let names: [String] = ["growing", "unordered", "fifo"].flatMap { order in
     ["", ".losing", ".duplicating", ".losing.duplicating"].map { order + $0 }
   }

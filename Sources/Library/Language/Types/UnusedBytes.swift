@@ -15,7 +15,7 @@ enum UnusedBytes {
   @inlinable
   static var includePadding: Bool { ce_known_blanks() & 2 != 0 }
 
-  /// Registers a type's unused bytes. One-byte types count too, because a map of zero-sized values consists of padding.
+  /// One-byte types count too, because a map of zero-sized values consists of padding.
   @inlinable
   static func learn<T>(_ type: T.Type) {
     if _isPOD(T.self) && MemoryLayout<T>.size > 0 { register(type) }

@@ -2,7 +2,6 @@
 // an enum. For these values, `withUnsafeBytes(of:)` and `withUnsafePointer(to:)` give an undefined address, and so an
 // undefined buffer count. The library therefore avoids those functions for types that the user chooses.
 
-/// Calls `body` with the address of a temporary copy of a value.
 @inlinable
 package func withMemory<T, Result, Failure: Error>(
   of value: T, _ body: (UnsafePointer<T>) throws(Failure) -> Result

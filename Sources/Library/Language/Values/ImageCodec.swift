@@ -41,7 +41,7 @@ package struct ImageCodec {
     let stride: Int
     let witnesses: ValueWitnesses
     let sites: UnsafeBufferPointer<Site>
-    /// The type's padding and unused payload bytes, or nil if it has none.
+    /// Nil if the type has no padding and no unused payload bytes.
     let unusedBytes: Blanks?
     /// The sites that belong to imported types, each with a name such as `Machine.peers`.
     let importedFields: UnsafeBufferPointer<(offset: Int, name: String)>

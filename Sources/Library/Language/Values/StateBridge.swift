@@ -271,7 +271,6 @@ struct StateBridge {
 
   // MARK: Reports
 
-  /// Describes the assumptions that the verdict makes about pooled fields, with one sentence per field.
   static func assumptions(about state: Layout) -> [(field: String, text: String)] {
     state.pooledFields.compactMap { field, layout, type in
       ValueCoder.of(type).assumption.map { (field, "the field \(field) (\(layout.typeName)) \($0)") }

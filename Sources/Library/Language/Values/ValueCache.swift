@@ -24,7 +24,6 @@ struct ValueCache {
     var byNumber: PointerTable = PointerTable()
     var byBytes: PointerTable = PointerTable()
     var codecs: PointerTable = PointerTable()
-    /// An estimate of the memory that the values take.
     var byteCount: Int = 0
     var isComparingCopies: Bool = false
     var reordering: Unmanaged<Reordering>?
@@ -37,7 +36,6 @@ struct ValueCache {
 
   private let storage: UnsafeMutablePointer<Storage>
 
-  /// The cache of the calling thread.
   static var current: ValueCache { ValueCache(at: ce_value_cache() ?? makeStorage()) }
 
   private init(at address: UnsafeMutableRawPointer) { storage = address.assumingMemoryBound(to: Storage.self) }
@@ -162,7 +160,7 @@ struct ValueCache {
     return entry
   }
 
-  /// Decodes a pool entry into uninitialised memory, without caching the value.
+  /// The memory must be uninitialised. The value is not cached.
   @discardableResult
   func decode(_ number: UInt64, _ coder: ValueCoder.Handle, to value: UnsafeMutableRawPointer)
     -> (contentSize: Int, isPlaceholder: Bool)

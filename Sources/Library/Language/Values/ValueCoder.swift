@@ -23,7 +23,7 @@ class ValueCoder {
   @exclusivity(unchecked) private(set) final var codecs: UnsafeBufferPointer<ImageCodec?> = .init(start: nil, count: 0)
   /// The number of the first value that `wrap` has encoded, or 0.
   private let example: Atomic<UInt64> = Atomic(0)
-  /// The result of `mayHoldHashTables`. It is computed on demand, because types can be recursive.
+  /// The result of `mayHoldHashTables` is computed on demand, because types can be recursive.
   private let holdsHashTables: Mutex<Bool?> = Mutex(nil)
 
   init(_ type: Any.Type, _ form: PooledType.Form) {
@@ -42,12 +42,11 @@ class ValueCoder {
     return try Layout.of(type)
   }
 
-  /// Encodes a value, and returns the number of its pool entry.
   func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
     preconditionFailure("a subclass of ValueCoder must override this method")
   }
 
-  /// Decodes a pool entry, and writes the resulting value to zeroed memory.
+  /// The memory at `value` must be zeroed.
   func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
     preconditionFailure("a subclass of ValueCoder must override this method")
   }
@@ -55,7 +54,6 @@ class ValueCoder {
   /// The assumption that a verdict makes about such values. Reports print it after the field's name.
   var assumption: String? { nil }
 
-  /// Whether a value may be a set or a dictionary, or contain one.
   final var mayHoldHashTables: Bool {
     if let known = holdsHashTables.withLock({ $0 }) { return known }
     let holds =
@@ -162,7 +160,6 @@ extension ValueCoder {
   nonisolated(unsafe) private static var byKey: [Key: ValueCoder] = [:]
   nonisolated(unsafe) private static var byIdentifier: [ObjectIdentifier: ValueCoder] = [:]
 
-  /// The shared coder of a type, or of one of its fields. The first call creates it.
   static func shared(for type: Any.Type, field: String? = nil, _ make: @autoclosure () -> ValueCoder) -> ValueCoder {
     let key = Key(type: ObjectIdentifier(type), field: field)
     var found: ValueCoder?

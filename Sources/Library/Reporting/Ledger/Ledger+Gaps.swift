@@ -31,7 +31,6 @@ extension Ledger {
         : " To check them, add --model NAME for each."
     }
 
-    /// The error message for unchecked work that makes the run fail.
     package var message: String {
       guard reason == .nothingToCheck else { return "\(file): \(sentence)" }
       return "\(file): nothing was checked, because all its models are nightly or only for distcheck prove; "

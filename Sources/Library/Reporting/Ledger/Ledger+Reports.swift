@@ -2,8 +2,6 @@ import DistCheckKernel
 
 // Closes the ledger entries of a model and its properties, using the report of a search or a simulation.
 extension Ledger.Entry {
-  /// Records the outcomes of a model and its properties from a search report.
-  ///
   /// A property stays open if the model declares it but the report does not mention it.
   ///
   /// - Parameter traits: Nil if the settings of the model are not known.
@@ -42,8 +40,6 @@ extension Ledger.Entry {
     }
   }
 
-  /// Records the outcome of a model from a simulation report.
-  ///
   /// Random walks prove nothing. Here "checked" means that all the walks that were asked for were made.
   package func close(with report: SimulationReport) {
     let status = Status(of: report)

@@ -54,7 +54,7 @@ extension Ledger {
     /// The position of a file in its job, or of a search in its file. Shards identify their results by these numbers.
     package let number: Int?
     package private(set) var parts: [Entry] = []
-    /// The outcome with which the entry was closed, or nil while it is open.
+    /// Nil while the entry is open.
     package private(set) var closing: Outcome?
 
     package init(_ kind: Kind, _ name: String, number: Int? = nil) {

@@ -81,7 +81,7 @@ extension Quantity {
     return "\(text), the \(question.schedulers[0] == .least ? "minimum" : "maximum")"
   }
 
-  /// A clause that lists the quantity's claims if its verdict is violated or inconclusive. Otherwise it is empty.
+  /// The text is empty unless the verdict is violated or inconclusive.
   package var claimText: String {
     guard question.kind != .almostSurely, [.violated, .inconclusive].contains(verdict), !question.claims.isEmpty else {
       return ""

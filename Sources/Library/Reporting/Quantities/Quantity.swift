@@ -109,12 +109,10 @@ package struct Quantity: Equatable, Sendable {
   package var verdict = CheckResult.Property.Verdict.leftOut
   package var value: Range?
   package var points: [Point] = []
-  /// Whether the model has nondeterministic choices.
   package var hasChoices = false
   package var assumesFairness = false
   /// For an estimate, the number of runs. The value is then a confidence interval.
   package var runs: Int?
-  /// Explanations of why the value is infinite, imprecise or unknown.
   package var notes: [String] = []
   package var schedules: [Schedule] = []
   package var digits = 7

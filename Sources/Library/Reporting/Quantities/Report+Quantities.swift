@@ -7,7 +7,7 @@ extension Report {
     return violated.first { expectation.outcome == "violates \"\($0.name)\"" } ?? violated.first
   }
 
-  /// Stores the quantities that the command has computed, and updates the verdict and the expectation to match.
+  /// Also updates the verdict and the expectation to match the quantities.
   package mutating func settle(_ answers: [Quantity], stopReason reason: StopReason?) {
     quantities = answers
     func isExpected(_ quantity: Quantity) -> Bool { expectation.outcome == "violates \"\(quantity.name)\"" }

@@ -65,7 +65,6 @@ extension RunEvent.NotChecked {
     ])
   }
 
-  /// The constant with its overridden value, converted to the constant's type.
   private func changed(_ member: JSON.Member) -> JSON.Member {
     guard let value = values.first(where: { $0.name == member.key })?.value else { return member }
     return JSON.Member(

@@ -18,7 +18,6 @@ public final class TextRecorder: Recorder {
     public var countsModels = true
     /// Text that is appended to the line with the model counts, if there is room.
     package var hint = ""
-    /// Whether each report lists the features of its search, and those that were turned off.
     package var showsPlan: Bool = false
     package var showsProofDetails: Bool = false
 

@@ -215,7 +215,7 @@ extension Encoding {
     axioms[sets.count < 3 ? .pairs : .triples, default: []].append(axiom)
   }
 
-  /// Declares the function from identities to their indices, and returns its name.
+  /// Returns the name of the function from identities to their indices.
   func index(of sort: Sort, in range: Sort) -> String {
     let name = "index" + text(sort)
     guard meanings[name] == nil else { return name }

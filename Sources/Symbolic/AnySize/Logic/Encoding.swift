@@ -32,7 +32,7 @@ final class Encoding {
     var exposesKeys: Bool = false
     /// Whether numbers that are only compared or stepped by one become pure orders, and `agrees` becomes a relation.
     var usesOrders: Bool = false
-    /// The quantifier weight. A greater weight makes Z3 delay instances for terms that other instances have created.
+    /// A greater quantifier weight makes Z3 delay instances for terms that other instances have created.
     var weight: Int = 1
     var extras: Set<Extra> = []
   }

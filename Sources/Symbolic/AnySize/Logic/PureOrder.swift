@@ -45,7 +45,6 @@ struct PureOrder {
 
   func literal(_ value: Int) -> String { value == 0 ? zero : "(\(successor) \(literal(value - 1)))" }
 
-  /// The formula that the operands are in ascending order.
   func chain(_ operands: [String], isStrict: Bool = false) -> String {
     let links = zip(operands, operands.dropFirst()).map { isStrict ? "(not \(compare($1, $0)))" : compare($0, $1) }
     return links.count == 1 ? links[0] : "(and \(links.joined(separator: " ")))"

@@ -102,7 +102,7 @@ extension Term {
     return bounds.dropFirst().reduce(bounds[0], isUpperBound ? Term.greater : Term.lesser)
   }
 
-  /// Multiplies the term by a factor. Conditionals stay at the top of the term, where `sum` looks for them.
+  /// Conditionals stay at the top of the term, where `sum` looks for them.
   func scaled(by factor: Term) -> Term {
     operation == .choose && parts[2].literal == 0
       ? parts[0].choose(parts[1].scaled(by: factor), else: parts[2]) : self * factor

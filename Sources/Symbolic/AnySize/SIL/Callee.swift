@@ -5,7 +5,6 @@ struct Callee {
   static let ownModule: String = "CheckedSpecification"
 
   var symbol: Substring = ""
-  /// The demangled declaration.
   var text: Substring = ""
   /// The name with its module and without parameter types: `Swift.Sequence.contains(_:)`.
   var name: String

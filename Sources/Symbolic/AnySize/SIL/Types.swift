@@ -11,7 +11,6 @@ struct SwiftType: Hashable {
 final class Types {
   private let module: SILModule
   private var declarations: Declarations { module.declarations }
-  /// The source location of the current instruction.
   var place: Place?
   /// The conditions that identity types and the state's types impose on the size parameters, keyed by their
   /// descriptions.
@@ -21,7 +20,6 @@ final class Types {
   private(set) var obligations: [String: (condition: Term, place: Place?)] = [:]
   var survey: Survey?
   var isReadingState: Bool = true
-  /// The size parameters that formulas can depend on.
   private(set) var usedSizes: Set<String> = []
   /// Types whose size is a literal.
   private(set) var fixed: Set<String> = []

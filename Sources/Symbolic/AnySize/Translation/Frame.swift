@@ -8,7 +8,7 @@ final class Frame {
     var arguments: [Symbolic] = []
     var memory: [Int: Machine.Cell]
 
-    /// Merges mutually exclusive edges.
+    /// The edges must be mutually exclusive.
     static func merge(_ edges: [Edge]) -> Edge? {
       edges.dropLast().reversed().reduce(edges.last) { rest, edge in
         Edge(

@@ -66,8 +66,7 @@ package final class GenericSystem {
     }
   }
 
-  /// Collects the unsupported constructs in a specification, for at most ten seconds. The same source line can occur
-  /// several times.
+  /// This takes at most ten seconds. The same source line can occur several times.
   package static func obstacles(in input: Input, isStopped: @escaping () -> Bool) -> [Refusal] {
     let survey = Survey()
     let end = ContinuousClock.now + .seconds(10)

@@ -37,9 +37,7 @@ final class Loop {
     self.iteration = iteration
   }
 
-  /// Runs the loop, leaving the memory as it is after the last iteration.
-  ///
-  /// - Returns: The edges that leave the loop early.
+  /// Returns the edges that leave the loop early.
   func run(over sequence: Symbolic) throws -> [Frame.Edge] {
     if case .array(let elements) = sequence { return try unroll(elements) }
     if case .opaque = sequence, let listing = machine.modelListing {

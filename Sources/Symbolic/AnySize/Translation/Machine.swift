@@ -27,7 +27,6 @@ final class Machine {
   var escaped: Set<Int> = []
   lazy var hiddenTypes: Set<String> = Declarations.hideable.filter { module.declarations[$0] != nil }
   var hasRing: Bool = false
-  /// The source location at which each transport is first given to a network.
   var placesOfTransports: [Term: Place] = [:]
   /// Whether the machine is evaluating the specification's `properties`. If so, converting an identity to its index
   /// gives an opaque value, because the name of a property that the proof skips often contains such an index.

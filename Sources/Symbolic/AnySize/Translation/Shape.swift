@@ -11,7 +11,7 @@ indirect enum Shape {
   /// See ``SymbolicLog``.
   case log(capacity: Term, Shape)
 
-  /// The names of the transports, in the order of the library's numbers.
+  /// The names are in the order of the library's numbers.
   static let transports: [String] = ["growing", "unordered", "fifo"].flatMap { order in
     ["", ".losing", ".duplicating", ".losing.duplicating"].map { order + $0 }
   }
@@ -42,7 +42,7 @@ indirect enum Shape {
     if case .choice(let cases) = self { cases.map(\.name) == ["none", "some"] && cases[1].shape != nil } else { false }
   }
 
-  /// The logical sort of this shape's values, or nil if a value is not a single term.
+  /// Nil if a value is not a single term.
   var sort: Sort? { (try? generic().variables).flatMap { $0.count == 1 ? $0[0].sort : nil } }
   var size: Term? { sort == .boolean ? .number(2) : sort?.size }
 
@@ -147,7 +147,6 @@ indirect enum Shape {
     }
   }
 
-  /// The condition that some value of this shape passes a test.
   func some(_ test: (Symbolic) throws -> Term) throws -> Term {
     let (variables, value) = try generic()
     return .exists(variables, try test(value))

@@ -111,7 +111,6 @@ indirect enum Symbolic {
     }
   }
 
-  /// Returns a value that is `self` where a condition is true, and `other` elsewhere.
   func merged(if condition: Term, else other: Symbolic) -> Symbolic {
     if condition == .yes || other.isUndefined { return self }
     if condition == .no || isUndefined { return other }

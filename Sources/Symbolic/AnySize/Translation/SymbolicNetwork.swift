@@ -56,7 +56,7 @@ struct SymbolicNetwork {
     if !isGrowing { copies = try copies.combined(with: sent) { $0 + $1.indicator } }
   }
 
-  /// Removes one copy of a message that is in the network.
+  /// The message must be in the network.
   mutating func remove(_ message: Symbolic) throws {
     let number = isGrowing ? .number(1) : try copies[message].term
     messages = try messages.setting(message, to: .scalar(Term.number(2).isAtMost(number)))

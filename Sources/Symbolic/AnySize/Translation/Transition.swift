@@ -1,6 +1,6 @@
 /// A transition that represents all instances of an action, or a group of initial states.
 struct Transition {
-  /// The name of the action, or nil for initial states.
+  /// Nil for initial states.
   var name: String?
   var unknowns: Unknowns
   var isTaken: Term
@@ -108,7 +108,6 @@ extension Transition {
     }
   }
 
-  /// Chooses the parameter of an action that is declared with `each:`.
   private mutating func choose(among elements: Symbolic, _ type: SwiftType, _ action: LibraryCall) throws -> Symbolic {
     if type.name == "Optional" {
       isTaken = try isTaken & elements.isPresent

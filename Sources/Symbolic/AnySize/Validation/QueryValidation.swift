@@ -39,7 +39,6 @@ package final class QueryValidation {
   /// The sizes at which some formula was too large to evaluate.
   package private(set) var incomplete: Set<Sizes> = []
   private let isStopped: () -> Bool
-  /// The formulas whose binders have already been compared individually.
   private var checkedInParts: Set<Term> = []
   /// The expensive formulas that have been tried once and are not repeated. Most queries of a proof share the same
   /// premises.
@@ -121,7 +120,7 @@ package final class QueryValidation {
     return checks
   }
 
-  /// Runs the checks in one random structure, and returns the work done, counted in values of bound variables.
+  /// Returns the work done, counted in values of bound variables.
   private func run(_ checks: [Check], of query: Query, in world: RandomStructure) throws -> Int {
     let structure = world.structure
     // A structure stores a set in a single word, so larger sets cannot be checked.

@@ -34,7 +34,6 @@ package final class Validation {
   private let system: GenericSystem
   private let sample: Sample
   private let structure: Structure
-  /// The names of the actions that the compiled code takes from some reachable state in the sample.
   private(set) var taken: Set<String> = []
   private let extent: Int
   private var reached: [[Symbol: [[Int]: Int]]] = []

@@ -2,7 +2,6 @@ import DistCheckJSON
 
 // Conversions between the compiled specification's values, which arrive as JSON, and the values of formulas.
 extension Structure {
-  /// The fields of a record, or the tag and the payload of an enum.
   private func parts(of json: JSON, _ shape: Shape) throws -> [String: JSON] {
     guard case .choice(let cases) = shape else {
       guard json.members.count == shape.fields.count else { throw Self.unreadable(json) }

@@ -46,7 +46,7 @@ struct CodeScanner {
     }
   }
 
-  /// Reads a word, such as a keyword, a type or a number. Returns an empty string if no word comes next.
+  /// Returns an empty string if no word comes next.
   mutating func word() -> String {
     skipSpaces()
     let start = position

@@ -54,7 +54,6 @@ indirect enum CodeType: Equatable {
   /// The number of bits that an integer or an address occupies in a 64-bit word.
   var bits: Int { if case .integer(let bits) = self { min(64, bits) } else { 64 } }
 
-  /// The width of a term for a value of this type.
   func width() throws(Untranslatable) -> Int {
     switch self {
     case .integer(let bits) where bits <= 64: return bits

@@ -5,7 +5,7 @@ package enum Demangling {
     @convention(c) (UnsafePointer<CChar>, Int, UnsafeMutablePointer<CChar>?, UnsafeMutablePointer<Int>?, UInt32) ->
     UnsafeMutablePointer<CChar>?
 
-  /// The full demangled declaration of a symbol, with its modules and types.
+  /// The declaration includes its modules and types.
   package static func declaration(of symbol: String) -> String {
     guard let function = loadedSymbol("swift_demangle"),
       let text = unsafeBitCast(function, to: Demangle.self)(symbol, symbol.utf8.count, nil, nil, 0)

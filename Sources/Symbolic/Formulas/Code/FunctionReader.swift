@@ -89,9 +89,7 @@ struct FunctionReader {
     "swifttailcc", "coldcc", "dso_local", "nusw", "inrange",
   ]
 
-  /// Skips the attributes of an argument.
-  ///
-  /// - Returns: Whether the attributes say that the argument is passed as `self`.
+  /// Returns whether the attributes say that the argument is passed as `self`.
   @discardableResult
   private mutating func skipAttributes() -> Bool {
     var isContext = false
@@ -115,7 +113,6 @@ struct FunctionReader {
     return (type, try operand(type))
   }
 
-  /// Reads a comma, a type and a value.
   private mutating func nextOperand() throws(Untranslatable) -> Operand {
     try scanner.expect(",")
     return try typed().1
@@ -228,7 +225,7 @@ struct FunctionReader {
     block.instructions.append(Instruction(result: result, kind: try kind(of: operation), location: finishLine()))
   }
 
-  /// Skips alignments and metadata, and returns the debug location.
+  /// Returns the debug location.
   private mutating func finishLine() -> Int? {
     var location: Int?
     while scanner.position < scanner.end, scanner.text[scanner.position] != 10 {

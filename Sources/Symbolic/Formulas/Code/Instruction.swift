@@ -69,7 +69,6 @@ final class CompiledFunction {
     }
   }
 
-  /// The registers that receive the function's arguments.
   let parameters: [Int]
   let blocks: [Block]
   let registerCount: Int

@@ -22,7 +22,6 @@ package final class Interpreter {
   package private(set) var truths: [SourcePosition] = []
   /// The offsets in the watched memory that the last call read, in order.
   package private(set) var reads: [Int] = []
-  /// The range of addresses whose reads are recorded.
   package var watched: Range<UInt> = 0..<0
   /// The places to which parts of the watched memory were copied. Reads from these copies are recorded too.
   private var copies: [(range: Range<UInt>, offset: Int)] = []
@@ -115,7 +114,6 @@ package final class Interpreter {
     return found
   }
 
-  /// Records a truth value that the specification has computed, and inverts it if it is listed in `flipped`.
   private func noted(_ value: NativeValue, _ instruction: Instruction, _ position: SourcePosition?) -> NativeValue {
     guard case .scalar(let word) = value, let position = position ?? specificationPosition(instruction.location) else {
       return value

@@ -68,7 +68,7 @@ extension Executor {
     try word(at: field(72, of: try word(at: field(-8, of: type), memory)), memory)
   }
 
-  /// Allocates an empty array. Its header has four words, the last of which is twice its capacity.
+  /// The header of an array has four words, the last of which is twice its capacity.
   func allocateArray(capacity: Term, stride: Term, _ memory: inout Memory) throws(Untranslatable) -> Term {
     hasArrays = true
     let array = try allocate(field(32, of: terms.multiply(capacity, stride)), &memory)

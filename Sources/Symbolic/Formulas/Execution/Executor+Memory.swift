@@ -57,7 +57,7 @@ extension Executor {
     if !isExcluded(test) { throw Untranslatable(Reason.global) }
   }
 
-  /// Copies a number of bytes that may depend on the state.
+  /// The amount may depend on the state.
   func copy(_ amount: Term, from source: Term, to target: Term, _ memory: inout Memory) throws(Untranslatable) {
     let needed = terms.value(amount) == nil ? amount : nil
     let bytes = try loadBytes(try bound(of: amount), needed: needed, from: source, memory)

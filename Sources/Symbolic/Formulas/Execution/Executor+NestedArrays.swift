@@ -1,7 +1,7 @@
 /// Models of the functions for arrays whose elements are references, such as other arrays. These functions are
 /// precompiled in Swift's standard library, so they are not in the LLVM IR of a specification.
 extension Executor {
-  /// Executes a call to one of these array functions. Returns nil for any other function.
+  /// Returns nil if the function is not one of these array functions.
   func callForNestedArray(_ call: Call, _ memory: inout Memory) throws(Untranslatable) -> SymbolicValue? {
     let name = call.name
     guard name.hasSuffix("yXl_Ts5"), name.hasPrefix("$sSa") || name.hasPrefix("$ss") else { return nil }

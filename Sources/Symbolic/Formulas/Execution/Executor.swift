@@ -28,7 +28,6 @@ package final class Executor {
   /// The call stack. `start` is the number of terms in the path condition when the call began.
   private var stack: [(function: CompiledFunction, start: Int)] = []
   private(set) var condition = PathCondition()
-  /// The debug location of the instruction that is being executed.
   private(set) var location: Int?
   /// The innermost call in the specification's own file that has not returned.
   var callSite: Int?
@@ -70,7 +69,6 @@ package final class Executor {
     solver = Satisfiability(terms, isStopped: isStopped)
   }
 
-  /// Resets the executor before it translates another action or property.
   func begin() {
     failures = []
     strays = []
@@ -271,7 +269,6 @@ package final class Executor {
 
   // MARK: Memory
 
-  /// The bytes of a region that a path has allocated, or of a constant.
   func bytes(in region: Int, _ memory: Memory) -> [Term]? { memory[region] ?? constants[region] }
 
   func newRegion(_ bytes: [Term], in memory: inout Memory) -> Int {

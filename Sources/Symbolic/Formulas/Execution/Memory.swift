@@ -23,7 +23,7 @@ struct Memory {
     regions[region]!.replaceSubrange(offset..<offset + bytes.count, with: bytes)
   }
 
-  /// Merges the memories of two paths that meet. `isFirst` is true on the path that `self` belongs to.
+  /// `isFirst` is true on the path that `self` belongs to.
   func joined(_ other: Memory, isFirst: Term, _ all: Terms) -> Memory {
     var result = self
     for (number, bytes) in other.regions {

@@ -42,7 +42,7 @@ struct PathCondition {
     return nil
   }
 
-  /// Merges the conditions of two paths that meet. `isFirst` tells which of the two paths was taken.
+  /// `isFirst` tells which of the two paths was taken.
   func joined(_ other: PathCondition, _ all: Terms) -> (condition: PathCondition, isFirst: Term) {
     let common = terms.filter { other.terms.contains($0) }
     let first = terms.filter { !common.contains($0) }

@@ -8,7 +8,6 @@ struct CodePath {
   var memory: Memory
   var registers: [SymbolicValue?]
 
-  /// The current iteration of the innermost enclosing loop.
   var iteration: Int { position.count < 3 ? 0 : position[position.count - 2] }
 }
 
@@ -19,7 +18,6 @@ struct Paths {
   private var waiting: [CodePath] = []
   /// The regions on the stack, which are released when the function returns.
   var frame: [Int] = []
-  /// The merged outcome of all paths that have returned.
   private var outcome: Executor.Outcome?
 
   init(
@@ -65,7 +63,7 @@ struct Paths {
     return result + [order.positions[target]]
   }
 
-  /// The merged result of all paths through the function, or nil if no path returns.
+  /// Returns nil if no path returns.
   mutating func finish() -> Executor.Outcome? {
     for region in frame { outcome?.memory[region] = nil }
     return outcome

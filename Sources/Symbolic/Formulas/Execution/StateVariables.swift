@@ -6,7 +6,6 @@ package struct StateVariables {
   /// The condition that unordered lists are sorted, and that sets have no duplicates.
   package let isOrdered: Term
   private let part: Part
-  /// The indices of the solver variables that make up this state.
   package let variables: Range<Int>
 
   /// `example` can be any state. Each network gets the transport that it has in that state.
@@ -44,7 +43,6 @@ private struct Part {
   /// The condition that some bytes represent the same value as the variables. Padding and unused payload bytes can have
   /// any value.
   var matches: ([Term]) -> Term
-  /// Reads the values of the part's variables from the concrete value at an address.
   var read: (UnsafeRawPointer, inout [UInt64]) -> Void
   /// The condition that the given bytes have the same fixed settings as this part, such as a network's transport. Nil
   /// if the part has no such settings.

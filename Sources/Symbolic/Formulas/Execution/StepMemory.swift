@@ -31,7 +31,6 @@ package final class StepMemory {
     ordinals.deallocate()
   }
 
-  /// Copies in the source state, and empties the successor buffer.
   package func begin(from state: [UInt64]) {
     assert(8 * state.count >= size)
     source.copyMemory(from: state, byteCount: size)

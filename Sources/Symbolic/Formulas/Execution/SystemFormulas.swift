@@ -182,7 +182,6 @@ package final class SystemFormulas {
     return values
   }
 
-  /// Builds the concrete state that an assignment of the solver variables describes.
   package func words(of values: [UInt64]) -> [UInt64] {
     stateEvaluation.run(values)
     var words = [UInt64](repeating: 0, count: system.layout.words)

@@ -21,7 +21,6 @@ package struct TranslatedSystem {
 
   /// A part of the specification that could not be translated.
   package struct Gap: Error {
-    /// The name of the part, as reports show it.
     package var name: String
     package var reason: String
     package var line: Int?
@@ -40,13 +39,10 @@ package struct TranslatedSystem {
   package var system: TransitionSystem { formulas.system }
   package var terms: Terms { formulas.terms }
 
-  /// Translates the actions and properties of a specification.
-  ///
   /// - Parameters:
   ///   - instancesPerAction: If an action has more instances than this, only an evenly spaced sample is translated.
   ///   - maxInstances: An action is not translated if it would take the total number of instances above this limit.
   ///   - patience: The CPU time in seconds that translating one instance or property may take.
-  ///   - isStopped: Polled regularly to find out whether to stop.
   package init(
     _ system: TransitionSystem, _ program: ProgramCode, instancesPerAction: Int = .max, maxInstances: Int = 100_000,
     patience: Double = .infinity, isStopped: @escaping () -> Bool
@@ -158,7 +154,7 @@ package struct TranslatedSystem {
     } catch { gaps.append((part, gap(part, error))) }
   }
 
-  /// Records the branches of the last call. A branch can be on thousands of paths, so only the first ones are kept.
+  /// A branch can be on thousands of paths, so only the first ones are kept.
   private mutating func noteBranches() {
     for (branch, paths) in formulas.executor.branches where taken[branch, default: []].count < 64 {
       taken[branch, default: []] += paths

@@ -5,7 +5,6 @@
 package final class IncrementalSolver {
   private let solver: Z3
   private var text: SMTText
-  /// The terms that have already been given a name in the solver.
   private var named: Set<Term> = []
   package private(set) var queryCount = 0
   /// Set once Z3 has rejected an option or an assertion. All further answers are unknown then.
@@ -27,7 +26,7 @@ package final class IncrementalSolver {
 
   package func assume(_ term: Term) { send(text.claim(term)) }
 
-  /// Sends SMT-LIB commands that produce no output.
+  /// The commands must produce no output.
   private func send(_ commands: String) {
     let output = solver.evaluate(commands)
     guard output.contains("error"), error == nil else { return }

@@ -77,7 +77,6 @@ struct SMTText {
 
   static func number(_ value: UInt64, _ width: Int) -> String { "(_ bv\(value) \(width))" }
 
-  /// The text that refers to a term: its name, or its value if it is a constant.
   func name(_ term: Term) -> String {
     guard let value = terms.value(term) else { return "t\(term.number)" }
     let width = terms.width(term)
@@ -126,7 +125,7 @@ struct SMTText {
     }
   }
 
-  /// Expands an operation that counts bits, since SMT-LIB has no such operations.
+  /// SMT-LIB has no operations that count bits.
   private func count(_ node: Terms.Node) -> String {
     let width = Int(node.width)
     let facts = terms.facts(of: node.a)

@@ -9,6 +9,5 @@ package enum SolverAnswer {
   /// Nil if the solver gave no answer.
   package var isPossible: Bool? { if case .unknown = self { nil } else { !isImpossible } }
 
-  /// The answer as SMT-LIB spells it.
   var status: String { isPossible.map { $0 ? "sat" : "unsat" } ?? "unknown" }
 }

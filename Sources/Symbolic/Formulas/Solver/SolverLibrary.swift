@@ -15,7 +15,6 @@ public enum SolverLibrary {
   /// One line that says why the library that `DISTCHECK_Z3` names cannot be used. No other copy is tried then.
   package static var problem: String? { loaded.problem }
 
-  /// The error message for a proof that cannot find a solver.
   package static var absence: String {
     problem ?? "proofs need the Z3 library, which was not found; install the package libz3-4 or libz3-dev"
   }

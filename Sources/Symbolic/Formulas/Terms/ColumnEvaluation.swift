@@ -3,7 +3,6 @@
 /// Each operation is applied to all states before the next one starts. This lets the processor use SIMD instructions,
 /// and makes dispatching on the operation cheap. Most terms are Booleans or bytes, which take one byte each.
 package final class ColumnEvaluation {
-  /// The number of states that one run evaluates.
   static let height = 256
 
   private struct Step {
@@ -88,11 +87,8 @@ package final class ColumnEvaluation {
 
   deinit { memory.deallocate() }
 
-  /// How many bytes a value takes.
   private static func bytes(_ width: Int) -> Int { width <= 8 ? 1 : width <= 16 ? 2 : width <= 32 ? 4 : 8 }
 
-  /// Loads one state into a row of the input columns.
-  ///
   /// - Parameter assignment: The value of each variable in this row's state, indexed by variable number.
   func set(_ assignment: [UInt64], row: Int) {
     assert(row >= 0 && row < Self.height)

@@ -11,7 +11,6 @@ package struct Evaluation {
 
   private var steps: [Step] = []
   private var variables: [(target: Int32, number: Int)] = []
-  /// The index in `values` of each term, by term number.
   private var slots: [Int32: Int32] = [:]
   private var values: [UInt64] = []
 

@@ -24,9 +24,7 @@ struct Comparison {
   /// For each state, whether its containers are sorted, as proofs assume.
   private let isOrdered: UnsafePointer<UInt8>
   private var values: [UInt64]
-  /// How many results of formulas and code were compared.
   private(set) var count = 0
-  /// Descriptions of the first few mismatches between the formulas and the compiled code.
   private(set) var differences: [String] = []
 
   init(_ translation: TranslatedSystem) {

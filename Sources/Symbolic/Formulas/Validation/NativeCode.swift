@@ -3,7 +3,6 @@ import DistCheckKernel
 /// Runs the compiled code of a specification, in one state at a time.
 package final class NativeCode {
   let system: TransitionSystem
-  /// Holds the successors that ``run(_:_:from:)`` has found.
   let memory: StepMemory
   /// The result of a call. It is stored behind a pointer, since an evaluation error exits the code with a non-local
   /// jump.
@@ -55,7 +54,6 @@ package final class NativeCode {
     return result.pointee == 1
   }
 
-  /// The first states that a breadth-first search reaches.
   package func reachedStates(atMost limit: Int, isStopped: () -> Bool) -> [[UInt64]] {
     withoutActuallyEscaping(isStopped) { isStopped in
       let reached = ReachedStates(system, isStopped: isStopped)

@@ -10,7 +10,6 @@ package struct RandomStates {
   private let bytes: [UnsafePointer<UInt8>]
   private let ordering: ListOrdering?
   private var random = RandomSource(seed: 0, walk: 0)
-  /// The states of the current batch that have not been returned yet.
   private var made: [[UInt64]] = []
 
   package init(_ formulas: SystemFormulas) {

@@ -21,7 +21,7 @@ package final class ReachedStates {
 
   var isComplete: Bool { graph.expanded == graph.states.count }
 
-  /// Explores states breadth-first. Call this before any random walk.
+  /// Call this before any random walk.
   ///
   /// - Returns: Whether all states within `steps` steps of an initial state have been found.
   @discardableResult

@@ -8,7 +8,7 @@ extension TranslatedSystem {
     case stopped
   }
 
-  /// Tests the formulas against the compiled code, and throws if they disagree.
+  /// Throws if the formulas and the compiled code disagree.
   ///
   /// - Returns: The names of the parts whose branches could not all be compared with the compiled code.
   package func validate(isStopped: () -> Bool) throws(Flaw) -> [String] {

@@ -1,6 +1,5 @@
 /// A set of distinct bit rows, stored contiguously.
 struct Rows {
-  /// The number of words in a row.
   let width: Int
   private(set) var words: [UInt64] = []
   private var known: Set<[UInt64]> = []

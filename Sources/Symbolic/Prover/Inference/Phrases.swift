@@ -3,7 +3,6 @@ import DistCheckKernel
 
 /// A finite type over which lemmas quantify.
 struct Sort {
-  /// The name of the type, as the specification writes it.
   var name: String
   /// The name for variables of this sort, before a number is appended.
   var stem: String

@@ -83,7 +83,6 @@ final class Separation {
     }
   }
 
-  /// All lists of up to `limit` variables, with the shortest first.
   private func variableLists(atMost limit: Int) -> [[Int]] {
     var all = [[Int]()]
     var last = [[Int]()]
@@ -137,7 +136,6 @@ final class Separation {
     return all
   }
 
-  /// Requires all later lemmas to be true in these states.
   func allow(_ states: [[UInt64]]) { allowed += truths(in: states) }
 
   /// The simplest lemma that is false in `state`. Nil if there is none within the language's limits, or if the search

@@ -79,7 +79,6 @@ struct SourceText {
     return found
   }
 
-  /// The words of the source, ignoring `//` comments.
   private static func words(of source: String) -> [Substring] {
     source.split(whereSeparator: \.isNewline).flatMap { (line: Substring) -> [Substring] in
       let code = line.firstRange(of: "//").map { line[..<$0.lowerBound] } ?? line

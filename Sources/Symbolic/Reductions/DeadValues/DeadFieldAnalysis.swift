@@ -64,7 +64,7 @@ struct DeadFieldAnalysis {
   private struct Field {
     var bytes: Range<Int>
     var inputs: [Int32]
-    /// The number of values if the field is a small number, and otherwise nil.
+    /// Nil unless the field is a small number.
     var valueCount: Int?
   }
 

@@ -4,7 +4,6 @@ import DistCheckKernel
 /// Finds the dead fields and dead messages of a model, and keeps those that occur in a sample of reachable states.
 struct DeadValueAnalysis {
   private(set) var values = DeadValues()
-  /// Notes for the report, one for each part of the analysis that was abandoned.
   private(set) var shortfalls: [String] = []
   private static let stepsForNetwork: Int = 50_000_000
 

@@ -6,7 +6,6 @@ import DistCheckKernel
 /// The other messages then make no difference to a step, so it is enough to translate it with that message alone.
 struct NetworkFormulas {
   let network: Layout.NetworkSite
-  /// The variables for the bytes of the message.
   let variables: [Int]
   /// The condition that the message is a no-op: it can be received, and no step that handles it changes anything else.
   let isIdle: Term

@@ -192,7 +192,7 @@ struct SystemCircuit {
     return reached
   }
 
-  /// Converts a diagram over the inputs in `places` into a condition that a search can evaluate.
+  /// The diagram must be over the inputs in `places`.
   func condition(_ root: Diagram, _ diagrams: DecisionDiagrams) -> BitCondition {
     var numbers: [Diagram: Int32] = [DecisionDiagrams.never: 0, DecisionDiagrams.always: 1]
     var tests: [BitCondition.Test] = []

@@ -86,8 +86,7 @@ package struct GuardFilterBuilder {
     try blaster.bits(of: term, maxGates: Self.maxGates)[0]
   }
 
-  /// Extends the guard filter with the gates that the outputs need. Throws if the number of new gates exceeds the
-  /// budget `gates`.
+  /// Throws if the number of new gates exceeds the budget `gates`.
   private mutating func afford(_ outputs: [Literal], gates: Double) throws(Untranslatable) {
     let new = circuit.cone(of: outputs, without: used.contains)
     guard Double(new.count) <= gates else { throw Untranslatable(Reason.tooLarge, kind: .limit) }

@@ -4,7 +4,6 @@ import DistCheckKernel
 /// affect its answers.
 final class GuardFilterSample {
   private var stateCount = 0
-  /// For each action, the number of instances that had to be tried.
   private var tried: [Int]
   /// For each action and ordinal, how often the constraint excluded the successor.
   private var excluded: [[Int: Int]]

@@ -11,8 +11,6 @@ struct StateWires {
   /// The condition that all inputs are in their valid ranges. The circuit's outputs are meaningless otherwise.
   let isCovered: Circuit.Literal
 
-  /// Creates a symbolic state, and connects its bits to the circuit's inputs.
-  ///
   /// - Parameters:
   ///   - first: The input of the lowest bit.
   ///   - constraint: A condition that the state is known to satisfy. Values that it rules out need no gates.
@@ -58,7 +56,6 @@ struct StateWires {
     isCovered = circuit.all(conditions)
   }
 
-  /// The significant bits of each byte of a state.
   static func masks(_ layout: Layout) -> [UInt8] {
     Packing.significantBits(layout).withUnsafeBytes { Array($0.prefix(layout.size)) }
   }

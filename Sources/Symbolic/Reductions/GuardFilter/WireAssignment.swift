@@ -10,8 +10,6 @@ struct WireAssignment {
   /// Gates are reordered within windows of this length, so that the processor need not wait for the previous gate.
   private static let window = 96
 
-  /// Schedules the gates that the outputs need, and assigns their wires.
-  ///
   /// - Parameters:
   ///   - outputs: The literals to compute. They are assigned consecutive wires, starting at `firstOutput`.
   ///   - firstOutput: The wire of the first output. It must be higher than the wires of all inputs that are used. An

@@ -6,7 +6,6 @@ import DistCheckFormulas
 /// (Warren, "Hacker's Delight", 2002).
 struct BitUses {
   private let terms: Terms
-  /// For each term, the bits that have already been demanded.
   private var seen: [Term: UInt64] = [:]
   /// The demanded bits of each variable, keyed by its number.
   private(set) var variables: [Int: UInt64] = [:]

@@ -8,7 +8,6 @@ import DistCheckKernel
 struct StateParts {
   struct Part {
     var variables: [Int] = []
-    /// The offsets of this part's bytes in the state.
     var bytes: [Int] = []
     /// Whether the part is a single variable whose bits are exactly the bits of its bytes.
     var isNumber = false

@@ -114,7 +114,7 @@ struct StateValues {
     write(atoms[atom].images[value], of: atom, to: state)
   }
 
-  /// Writes one group of bits into a state, leaving all other bits unchanged.
+  /// Leaves all other bits of the state unchanged.
   func write(_ image: [UInt8], of atom: Int, to state: UnsafeMutableRawPointer) {
     let content = atoms[atom]
     for (index, offset) in parts.parts[content.part].bytes.enumerated() {

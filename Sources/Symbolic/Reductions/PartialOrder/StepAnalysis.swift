@@ -26,7 +26,6 @@ public struct StepAnalysis {
   private var finder: UseFinder
   private var probe: StepProbe
   private var steps: [StepUses] = []
-  /// A sample of the first states that a search reaches.
   private var sample: [[UInt64]] = []
   /// The parts of the state that steps access. Nil unless the search can erase part of a state.
   private var accesses: StateAccesses?
@@ -82,7 +81,6 @@ public struct StepAnalysis {
     return relation
   }
 
-  /// Notes for the report, one for each part of the analysis that was abandoned.
   var shortfalls: [String] {
     mutating get {
       var sentences: [String] = []
@@ -118,9 +116,7 @@ public struct StepAnalysis {
 
   private var stepSet: StepRelation.Steps { StepRelation.Steps(of: steps.count) }
 
-  /// Tests the formulas against the compiled code.
-  ///
-  /// - Returns: The parts whose branches could not all be compared with the compiled code.
+  /// Returns the parts whose branches could not all be compared with the compiled code.
   private func validate() throws(Obstacle) -> [String] {
     let unvalidated: [String]
     do { unvalidated = try translation.validate(isStopped: isStopped) } catch {
@@ -219,7 +215,6 @@ public struct StepAnalysis {
     if found?.secondEnablesFirst ?? other.writes.intersects(one.guardBits) { relation.enablers[first].insert(second) }
   }
 
-  /// The byte offsets of all state parts that contain any of the given bits.
   private func offsets(of uses: [PartBits]) -> Set<Int> {
     let parts = finder.parts.parts
     return Set(parts.indices.filter { part in uses.contains { $0.bits[part] != 0 } }.flatMap { parts[$0].bytes })
@@ -245,7 +240,7 @@ public struct StepAnalysis {
 
   // MARK: Conditions
 
-  /// The index of a condition's lookup table, or nil if no table can be built for it.
+  /// Returns nil if no lookup table can be built for the condition.
   private mutating func number(of term: Term) -> Int? {
     if let number = known[term] { return number }
     known[term] = .some(nil)
@@ -261,7 +256,6 @@ public struct StepAnalysis {
     return relation.conditions.count - 1
   }
 
-  /// Builds a truth table for a term, over the state bits that it depends on.
   private func table(of term: Term, _ bits: PartBits) -> StepRelation.Condition? {
     var runs: [StepRelation.Condition.Bits] = []
     var choices: [(part: Int, images: [StateParts.Image])] = []

@@ -16,7 +16,6 @@ final class StepProbe {
   private var images: [ImageKey: [StateParts.Image]?] = [:]
   /// How many states may still be tried.
   private var budget: Int = 1 << 21
-  /// Whether the analysis of which values occur together was abandoned.
   private(set) var hasGivenUpValues = false
 
   /// The places for the state that is being tried, and for its successors under one or two steps.
@@ -65,7 +64,6 @@ final class StepProbe {
 
   // MARK: States
 
-  /// Sets the state that is being tried.
   func put(_ state: [UInt64]) { states.update(from: state, count: state.count) }
 
   /// Tries each state that differs from an initial state only in the given bits, until the body returns false. States
@@ -143,7 +141,6 @@ final class StepProbe {
     return answers.pointee.isTaken ? .taken : .disabled
   }
 
-  /// Whether both orders of two steps have led to the same state.
   var ordersAgree: Bool {
     (0..<words).allSatisfy { state(.afterBoth)[$0] == state(.afterBothReversed)[$0] }
   }
@@ -196,7 +193,6 @@ final class StepProbe {
     var step: Step
     /// The atoms that the step depends on.
     var read: [Int]
-    /// The atoms that the step writes.
     var written: [Int]
     /// Maps the values that the step reads to those that it writes, or to nil if it is not taken.
     var known: [[Int]: [Int]?] = [:]
@@ -287,7 +283,6 @@ final class StepProbe {
     var firstEnablesSecond = false
     var secondEnablesFirst = false
 
-    /// Whether every kind of dependency has already been found, so that testing can stop.
     var isFull: Bool { conflicts && firstEnablesSecond && secondEnablesFirst }
   }
 
@@ -311,7 +306,6 @@ final class StepProbe {
     return relation
   }
 
-  /// Executes two steps in both orders, and records any dependency between them.
   private func note(_ first: Step, _ second: Step, _ relation: inout Relation) {
     let answers = answers
     do {

@@ -14,7 +14,6 @@ final class StepQueries {
   private var steps: [StepKey: Step?] = [:]
   private var claims: [Int: (Term, Term)?] = [:]
   private var answers: [TermShape: Bool] = [:]
-  /// The number of queries that may still be asked.
   private var budget: Int
   /// The number of further inconclusive queries to tolerate before giving up on the solver.
   private var remainingFailures = 3

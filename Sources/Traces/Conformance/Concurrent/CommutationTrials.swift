@@ -32,7 +32,6 @@ final class CommutationTrials {
   /// The state in which a trial starts, and the states that the event leads to from there.
   private let beforeEvent: StateSet
   private let afterEvent: StateSet
-  /// The states after the next concurrent event.
   private let afterOther: StateSet
   /// The states that the event leads to if it is taken after the concurrent events.
   private let afterLateEvent: StateSet

@@ -5,7 +5,6 @@ typealias Cut = UnsafePointer<UInt32>
 // clocks that may differ by up to the allowed skew. Each test looks only at the next event of each process, so its cost
 // does not depend on the length of the log.
 extension ConcurrentEvents {
-  /// The earliest timestamp among the events that have not happened yet at `cut`.
   func earliestTime(at cut: Cut) -> Double {
     guard skew != nil, !ignoresTimes else { return .infinity }
     var earliest = Double.infinity
@@ -95,22 +94,18 @@ extension ConcurrentEvents {
   }
 
   package var processCount: Int { processes.count }
-  /// The names of the processes for which the mapping has kept a line.
   package var activeProcesses: [String] { processes.filter(\.hasSteps).map(\.name) }
   /// For each process, the index of its log and the first event that the search could not match in any order.
   package var frontier: [(source: Int, event: LoggedEvent?)] { processes.map { ($0.source, $0[$0.explained]) } }
-  /// The names of the processes whose events the search has matched all the way to the end.
   package var finishedProcesses: [String] { processes.filter { $0.explained == $0.count }.map(\.name) }
   /// For each process, its highest vector clock entry in the events of other processes.
   package var mentionedTicks: [(process: String, tick: Int)] {
     names.compactMap { name in name.mention.map { (name.text, $0.tick) } }
   }
   package var hasMessages: Bool { !messages.isEmpty }
-  /// The keys in clocks that name a process without any line in the log.
   package var unknownClockKeys: [String] {
     names.filter { $0.process == nil && $0.mention != nil }.map(\.text).sorted()
   }
-  /// The processes that no other process's clock mentions.
   package var unmentionedProcesses: [String] {
     names.filter { $0.process != nil && $0.mention == nil }.map(\.text).sorted()
   }

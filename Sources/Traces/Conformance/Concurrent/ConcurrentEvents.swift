@@ -83,8 +83,6 @@ package final class ConcurrentEvents {
   /// The first line that appears in its file after a later event of its process.
   package private(set) var firstMisplaced: LoggedEvent?
 
-  /// Creates a window over the events of the given logs.
-  ///
   /// - Parameters:
   ///   - sources: For each log, a function that reads its next event.
   ///   - lookahead: The number of events to read ahead in all logs together, or nil to read everything.

@@ -143,7 +143,6 @@ extension CutSearch {
     return own
   }
 
-  /// Discards the tracker's steps after the first `number` events.
   private func rewind(to number: Int) {
     for (level, event) in lastEvents() where level > number {
       bestCut[event.process] = min(bestCut[event.process], UInt32(event.index))

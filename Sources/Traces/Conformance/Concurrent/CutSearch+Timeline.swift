@@ -31,7 +31,6 @@ extension CutSearch {
   /// Whether the longest matching behaviour includes an event.
   private func isPassed(_ event: LoggedEvent) -> Bool { event.index < bestCut[event.process] }
 
-  /// The buffered events that the longest matching behaviour does not include.
   package var eventsLeft: [LoggedEvent] { events.processes.flatMap(\.events).filter { !isPassed($0) } }
 
   /// For each process, its last few events in the longest matching behaviour, followed by its first unmatched event.

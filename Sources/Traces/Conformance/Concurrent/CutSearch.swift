@@ -311,7 +311,6 @@ package final class CutSearch {
     return fits
   }
 
-  /// Adds the node that is stored in `scratch` to the level `number`.
   private func add(_ note: StateSet.Note, to number: Int, brokenBy cause: @autoclosure () -> (LoggedEvent?, Int)?) {
     if number > highest { levels.append(newLevel()) }
     let level = level(number)

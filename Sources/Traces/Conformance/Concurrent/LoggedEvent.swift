@@ -26,7 +26,6 @@ package final class LoggedEvent {
   @exclusivity(unchecked) var earliest = Double.infinity
   /// The process's own entry in this event's clock, or in the clock of the next event that has one.
   @exclusivity(unchecked) var tick = Int.max
-  /// The `tick` of the previous event of the process.
   @exclusivity(unchecked) var previousTick = Int.max
   /// The clock entries of other processes, with the index of each process name.
   @exclusivity(unchecked) var clock: [(name: Int, tick: Int)] = []

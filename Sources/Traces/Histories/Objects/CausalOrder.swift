@@ -66,7 +66,6 @@ struct CausalOrder {
     }
   }
 
-  /// Adds an edge to each read from the write whose value it returned.
   mutating func addSources(of reads: some Sequence<Int32>) {
     for read in reads where !accesses.isWrite[Int(read)] && sources[Int(read)] != RegisterAccesses.initial {
       add(sources[Int(read)], read, .reads)

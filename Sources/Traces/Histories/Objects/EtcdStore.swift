@@ -187,7 +187,6 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     leaseNumbers[lease].map { maps.value(of: $0, in: state.leases) } == 1
   }
 
-  /// The number of keys that sort before `text`.
   private func rank(_ text: String) -> Int { keys.partitionIndex { !$0.lexicographicallyPrecedes(text.utf8) } }
 
   private func entry(_ key: String, in state: State) -> Entry? {

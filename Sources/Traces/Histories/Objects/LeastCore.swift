@@ -10,8 +10,6 @@ struct LeastCore {
   /// Text to append to a summary if the core may not be minimal.
   var caveat: String { isLeast ? "" : "; there was no time to reduce this example further" }
 
-  /// Finds a minimal conflicting subset of `elements`.
-  ///
   /// - Parameters:
   ///   - elements: The impossible set. Earlier elements are removed in preference to later ones.
   ///   - isSmall: Whether to remove only single elements, rather than chunks.

@@ -51,7 +51,7 @@ struct QueueOrder {
     for (number, take) in zip(left, unknown.sorted { begin($0) < begin($1) }) { values[number].take = take }
   }
 
-  /// Tries to record that the dequeue at `index` removed a value, and returns whether it was recorded.
+  /// Returns whether the dequeue was recorded.
   private mutating func take(_ number: Int?, by index: Int) -> Bool {
     // Only a dequeue that certainly happened can cause a violation. An optional dequeue can be left out.
     let isRequired = part.intervals[index].isRequired
@@ -100,7 +100,6 @@ struct QueueOrder {
     return ([value] + bounding).flatMap { [$0.put, $0.take].compactMap { $0 } }
   }
 
-  /// Finds a value that was dequeued before one that had been enqueued earlier.
   private func overtaken() -> [Int]? {
     let sorted = values.sorted { putEnd($0) < putEnd($1) }
     // For each prefix of `sorted`, the value that was dequeued last.
@@ -118,7 +117,6 @@ struct QueueOrder {
     return nil
   }
 
-  /// Finds a dequeue that found the queue empty, along with values that kept the queue non-empty throughout.
   private func falselyEmpty() -> [Int]? {
     guard !emptiness.isEmpty else { return nil }
     let sorted = values.filter { putEnd($0) < takeBegin($0) }.sorted { putEnd($0) < putEnd($1) }

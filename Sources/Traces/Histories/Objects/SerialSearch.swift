@@ -45,8 +45,6 @@ struct SerialSearch<Object: SequentialSpecification> {
   private var configuration = FingerprintSet.Fingerprint()
   private var seen = FingerprintSet()
 
-  /// Creates a search over the operations of the given processes.
-  ///
   /// - Parameters:
   ///   - processes: The operations of each process, in order.
   ///   - values: The id of each key's initial value, or an empty array if values are not tracked.
@@ -166,7 +164,6 @@ struct SerialSearch<Object: SequentialSpecification> {
     return best
   }
 
-  /// Whether all operations that must precede this one have been executed.
   private func isFree(_ call: SerialCall, _ process: Int) -> Bool {
     guard let order else { return true }
     for other in processes.indices where other != process && positions[other] < processes[other].count {
@@ -175,7 +172,6 @@ struct SerialSearch<Object: SequentialSpecification> {
     return true
   }
 
-  /// Whether the call would overwrite a value that still has to be read, and that is not written again.
   private func isStillNeeded(_ call: SerialCall) -> Bool {
     guard call.value >= 0, !values.isEmpty else { return false }
     let current = Int(values[Int(call.key)])

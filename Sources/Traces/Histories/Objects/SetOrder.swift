@@ -151,7 +151,6 @@ struct SetOrder {
 
   // MARK: The search
 
-  /// Searches for a linearization of the reads and `contains` calls.
   mutating func run(maxVisits: Int = .max, isStopped: () -> Bool) -> LinearizationAnswer {
     let head = observations.count
     var seen = FingerprintSet()
@@ -296,7 +295,6 @@ struct SetOrder {
     previous[next[move.observation]] = previous[move.observation]
   }
 
-  /// Undoes the last step of the search, and returns its untried alternatives.
   private mutating func undo() -> [Move] {
     let (move, alternatives, new) = steps.removeLast()
     for element in new { elements[Int(element)].firstSeen = nil }

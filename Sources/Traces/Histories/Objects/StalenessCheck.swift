@@ -84,7 +84,6 @@ struct StalenessCheck {
     return leastBound(above: isLow ? middle : low, upTo: isLow ? high : middle, isExceeded)
   }
 
-  /// Whether every read returned a value whose write began before the read ended.
   private func isAfterWrites(_ part: ObjectPart) -> Bool {
     var begins: [Int32: Int64] = [Names.none: .min]
     for (effect, interval) in zip(part.effects, part.intervals) where effect.kind == .write {

@@ -60,7 +60,6 @@ struct ValueZones {
     return Set([one, other].flatMap { [$0.first, $0.last, $0.write] }).subtracting([-1]).sorted()
   }
 
-  /// Finds two values that must each have been written before the other, which is a contradiction.
   static func conflict(_ zones: [Zone]) -> (Zone, Zone)? {
     let zones = zones.sorted { $0.end < $1.end }
     // The running maximum of `begin`, which allows a binary search for the first zone that begins after a given time.

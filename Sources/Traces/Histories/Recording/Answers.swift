@@ -22,7 +22,6 @@ struct Answers {
   var locksHaveNumbers: Bool = false
   /// The arguments of the lock operations that have one, such as an owner's name, by the index of the operation.
   var lockArguments: [Int: String] = [:]
-  /// The numbers that `cas`, `acquire` and `release` have returned.
   private var conditionNumbers: [Function: [(index: Int, number: Int64)]] = [:]
 
   static let functions: Set<Function> = [.add, .remove, .delete, .cas, .acquire, .release]

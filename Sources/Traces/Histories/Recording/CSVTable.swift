@@ -9,7 +9,6 @@ struct CSVTable {
       case whole
       /// The row ends the file, and has no line ending.
       case unfinished
-      /// The row has a quote that is never closed.
       case unclosed
       case damaged(reason: String)
     }

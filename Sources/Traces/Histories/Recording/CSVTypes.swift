@@ -188,7 +188,6 @@ struct CSVTypes {
     }
   }
 
-  /// Whether a cell looks like `[ELEMENT true]`.
   private static func isMembership(_ text: UnsafeRawBufferPointer) -> Bool {
     guard CellLiteral.form(of: text) == .collection else { return false }
     let last = text.dropLast().reversed().prefix { $0 > 0x20 && $0 != UInt8(ascii: ",") }.reversed()

@@ -10,7 +10,6 @@ struct CellColumn {
 
   struct Cell {
     var text: UnsafeRawBufferPointer
-    /// The text without the spaces around it.
     var trimmed: UnsafeRawBufferPointer
     /// Whether the cell has quotes, although other cells of its row have none.
     var isQuoted: Bool
@@ -124,7 +123,6 @@ struct CellColumn {
     return index
   }
 
-  /// Records the types of the values inside the collection that was parsed last.
   private mutating func noteElements() throws(JSONText.Failure) {
     let parsed = scratch
     try noteSpellings(in: parsed)
@@ -157,7 +155,6 @@ struct CellColumn {
     }
   }
 
-  /// Adds a string to a set, unless a cell with that string could only be text.
   private static func add(_ string: String, to strings: inout Names) {
     var string = string
     string.withUTF8 { bytes in

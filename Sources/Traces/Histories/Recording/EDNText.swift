@@ -110,7 +110,6 @@ private struct EDNParser {
     skipSpace()
   }
 
-  /// Parses what follows a `#`: a set or a tag.
   private mutating func dispatch(_ tokens: inout [Token], _ level: Int) throws(Failure) -> Bool {
     offset += 1
     switch byte(offset) {

@@ -79,7 +79,6 @@ enum ErrorCodes {
     return [absent, mismatch].joined().contains { letters.contains($0) }
   }
 
-  /// Extracts the error code from a message that also contains a description.
   private static func embeddedCode(in text: String) -> Substring? {
     func word(_ rest: Substring) -> Substring {
       rest.drop { $0 == ":" }.prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "-" }

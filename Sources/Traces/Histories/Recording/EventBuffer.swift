@@ -59,7 +59,6 @@ struct EventBuffer {
   /// Begins a list or a map. The values that are appended until `close(_:)` are its contents.
   mutating func open(_ kind: JSONText.Kind) -> Value { append(kind, word: "[") }
 
-  /// Turns an open list into a set or a map.
   mutating func convert(_ list: Value, toSet isSet: Bool) {
     if isSet { bytes[Int(tokens[list].start)] = UInt8(ascii: "{") } else { tokens[list].kind = .object }
   }
@@ -69,7 +68,6 @@ struct EventBuffer {
     tokens[collection].next = Int32(tokens.count)
   }
 
-  /// Turns the values of some kinds, from `value` onwards, into strings if their text meets a condition.
   mutating func convertToStrings(
     _ kinds: [JSONText.Kind], from value: Value, where isString: (UnsafeRawBufferPointer) -> Bool
   ) {

@@ -50,7 +50,6 @@ struct EventFields {
     }
   }
 
-  /// The fields that have a value, but that the reader does not recognise.
   func others(in event: EventText) -> [(name: String, value: Value)] {
     guard hasOthers else { return [] }
     let used = [process, type, f, key, value, time, index, error, otherTime]

@@ -52,7 +52,7 @@ struct EventParser {
     }
   }
 
-  /// Parses an event as JSON, also accepting the `NaN` and `Infinity` that Python writes.
+  /// Also accepts the `NaN` and `Infinity` that Python writes.
   private mutating func parseJSON(_ event: UnsafeRawBufferPointer) throws(JSONText.Failure) {
     do { try json.parse(event) } catch {
       let text = String(decoding: event, as: UTF8.self)

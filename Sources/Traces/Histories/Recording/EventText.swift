@@ -83,7 +83,6 @@ struct EventText {
 
   func isComposite(_ value: Value) -> Bool { kind(value) == .array || kind(value) == .object }
 
-  /// Whether a value is an EDN set, whose elements have no order.
   func isSet(_ value: Value) -> Bool { kind(value) == .array && bytes[Int(tokens[value].start)] == UInt8(ascii: "{") }
 
   func isFalse(_ value: Value) -> Bool { kind(value) == .boolean && isEqual(text(value), "false") }

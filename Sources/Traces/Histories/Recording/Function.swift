@@ -89,7 +89,6 @@ enum Function: UInt8, CaseIterable {
 
   var takesArgument: Bool { !returnsValue && self != .acquire && self != .release && self != .delete }
 
-  /// Whether two functions are the same, given that `get` and `put` are synonyms of `read` and `write`.
   func isSame(as other: Function) -> Bool {
     self == other || self == .get && other == .read || self == .put && other == .write
   }

@@ -46,7 +46,6 @@ extension HistoryBuilder {
     return Int32(lists.count - 1)
   }
 
-  /// Converts the operations to transactions.
   mutating func settleBank() {
     for operation in operations {
       let first = Int32(accesses.count)

@@ -139,7 +139,6 @@ extension RecordedHistory {
     return early.count == 1 ? early.first : nil
   }
 
-  /// Calls `body` for each register read and write, both inside and outside transactions.
   func forEachAccess(_ body: (Access, Span) -> Void) {
     switch content {
     case .registerTransactions(let transactions), .listTransactions(let transactions):

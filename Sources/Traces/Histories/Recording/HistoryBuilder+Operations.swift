@@ -157,7 +157,6 @@ extension HistoryBuilder {
 
   static let noSet = "a read of a set must return a list; see --type and --keys"
 
-  /// Processes the reply to an update, which may report a result such as whether anything changed.
   private mutating func take(reply: Value, _ function: Function, _ index: Int, _ event: Event) throws(LogError) {
     let call = operations[index].call
     if Answers.functions.contains(function) {
@@ -182,7 +181,6 @@ extension HistoryBuilder {
     }
   }
 
-  /// Finishes the checks and conversions that depend on the type of object.
   mutating func settle(_ type: ObjectType) throws(LogError) {
     types = [type]
     for (index, saved, line) in earlyReads {
@@ -236,7 +234,6 @@ extension HistoryBuilder {
     }
   }
 
-  /// Assigns a key to each operation whose events did not include one.
   mutating func settleKeys() throws(LogError) {
     var single: Int32?
     for index in operations.indices where operations[index].key == Self.openKey {

@@ -19,7 +19,6 @@ extension HistoryBuilder {
     return numbers
   }
 
-  /// Stores a list of values, and returns its index.
   mutating func list(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
     let list = try numbers(event, value, key)
     guard !list.isEmpty else { return Names.none }

@@ -15,7 +15,6 @@ struct HistoryBuilder {
   /// Whether the file is in distcheck's own format. Irregular events are errors in that format, but are tolerated in
   /// others.
   var isStrict = false
-  /// Whether the events are the rows of a CSV file.
   var isTable: Bool = false
 
   var operations: [RecordedHistory.Operation] = []

@@ -96,7 +96,6 @@ extension RecordedHistory {
     return history
   }
 
-  /// Keeps only the given operations, in the given order.
   mutating func select(_ indices: [Int]) {
     if !calls.isEmpty { calls = indices.map { calls[$0] } }
     if !kafkaSteps.isEmpty { kafkaSteps = indices.map { kafkaSteps[$0] } }

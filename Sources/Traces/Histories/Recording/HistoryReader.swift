@@ -97,7 +97,6 @@ struct HistoryReader {
   private var customFunctions: Set<String> = []
   /// The last line, if it has no line ending and its format has no closing bracket to show that it is complete.
   private var unfinished: (bytes: [UInt8], number: Int)?
-  /// The error to throw if no line has a known format.
   private var unknownFormat: LogError?
 
   init(file: String, options: ReadingOptions) {
@@ -160,7 +159,6 @@ struct HistoryReader {
     if cuts.isLineUnfinished { noteEnding(of: line, number) }
   }
 
-  /// Whether a word is a keyword that names a function, such as `:read`.
   private func isFunctionKeyword(_ word: String) -> Bool {
     guard word.hasPrefix(":") else { return false }
     let name = String(word.dropFirst())

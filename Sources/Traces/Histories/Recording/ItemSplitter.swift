@@ -37,7 +37,6 @@ struct ItemSplitter {
 
   private func error(_ reason: String, _ line: Int) -> LogError { LogError(reason, file: file, line: line) }
 
-  /// Processes a line, and passes each event that ends in it to the parser.
   mutating func take(
     _ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser
   ) throws(LogError) {
@@ -159,7 +158,6 @@ struct ItemSplitter {
     return 1
   }
 
-  /// Whether a byte, such as a bracket or a quote, can affect where an event ends.
   private static func isMark(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: ";"), UInt8(ascii: "{"), UInt8(ascii: "["),
@@ -219,7 +217,6 @@ struct ItemSplitter {
   /// An empty list counts too.
   var hasList: Bool { wrapper != nil }
 
-  /// Reports the file as cut off if it ends in the middle of an event or of the outer list.
   mutating func finish(_ events: inout EventParser) throws(LogError) {
     if events.hasBrokenDocument {
       try abandonItem("the document that begins here is not valid JSON", &events)

@@ -13,7 +13,6 @@ enum JepsenLog {
     case foreign
   }
 
-  /// Whether the line is a message of one of Jepsen's loggers, with or without an operation.
   static func isLine(_ line: UnsafeRawBufferPointer) -> Bool {
     let start = String(decoding: line.prefix(200), as: UTF8.self)
     return start.contains("jepsen.") && ["INFO", "WARN", "ERROR", "DEBUG"].contains { start.contains($0) }

@@ -11,7 +11,6 @@ enum KafkaStep: Sendable {
 
   case send(Record)
   case poll([Record])
-  /// A poll whose result was not recorded.
   case blindPoll
   /// The consumer is assigned these keys. It reads them from the beginning if `rewinds` is true, and otherwise from its
   /// current position.

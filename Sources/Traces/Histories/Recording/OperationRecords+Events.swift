@@ -190,7 +190,6 @@ extension OperationRecords {
     return (names, overlap)
   }
 
-  /// Replaces the contents of `event` with a record's invocation or, if there is an outcome, its completion.
   private func write(
     _ record: Record, _ outcome: Outcome?, process: String, _ values: EventText, to event: inout EventBuffer
   ) {
@@ -229,7 +228,6 @@ extension OperationRecords {
     event.close(map)
   }
 
-  /// Passes on what the records have shown about the file.
   private func describe(in builder: inout HistoryBuilder, ignoresFlags: Bool, overlap: Int?) {
     builder.renamedFields = []
     builder.gaps = gaps

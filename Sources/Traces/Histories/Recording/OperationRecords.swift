@@ -322,7 +322,6 @@ struct OperationRecords {
     otherFields.formUnion(own.filter { !reserved.contains(RecordLayout.plain($0)) })
   }
 
-  /// Copies the values that the record's two events need.
   private mutating func storeValues(
     of fields: RecordFields, _ status: Status, result: EventText.Value?, in record: inout Record
   ) {

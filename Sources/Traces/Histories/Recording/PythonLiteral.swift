@@ -22,7 +22,6 @@ struct PythonLiteral {
     return false
   }
 
-  /// Skips spaces, and then the given text if it follows.
   private mutating func skip(_ word: StaticString) -> Bool {
     while offset < text.count, text[offset] <= 0x20 { offset += 1 }
     let end = offset + word.utf8CodeUnitCount

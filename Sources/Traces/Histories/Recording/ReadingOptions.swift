@@ -55,7 +55,6 @@ public struct ReadingOptions: Sendable {
 
   public init(type: RecordedHistory.ObjectType? = nil) { self.type = type }
 
-  /// The option that sets an initial value, quoted for a shell.
   static func initialOption(_ literal: String) -> String {
     guard literal.count <= 100 else { return "--initial VALUE" }
     let isPlain = literal.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }

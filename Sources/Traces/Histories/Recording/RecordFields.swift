@@ -6,9 +6,7 @@ struct RecordFields {
 
   let event: EventText
   let record: Members
-  /// The members of the request.
   let input: Members
-  /// The members of the reply.
   let output: Members
   /// Whether the checker receives the whole request and reply, as with `--object`.
   let isWhole: Bool
@@ -32,7 +30,6 @@ struct RecordFields {
     return isWhole ? request ?? value : value ?? request.flatMap { event.kind($0) == .object ? nil : $0 }
   }
 
-  /// Looks up a field in the request, and then in the record.
   func field(_ role: RecordLayout.Role) -> EventText.Value? { input[role] ?? record[role] }
 
   /// Looks up a field in the reply, and then in the record. Zero values such as `""` and `false` count as missing.

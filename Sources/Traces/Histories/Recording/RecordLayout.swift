@@ -9,7 +9,6 @@ struct RecordLayout {
     /// The field that `--field value=NAME` names.
     case chosenValue
     case error, err, clientError, unknown, timeout, timedOut, persisted, ok, found
-    /// The field `key` of a reply.
     case replyKey
     /// A field that only an operation record would have.
     case marker
@@ -87,7 +86,6 @@ struct RecordLayout {
     names[.argument] = names[.value]!.filter { !names[.output]!.contains($0) }
   }
 
-  /// A field name in lower case, and without `_`, `-` and spaces.
   static func plain(_ name: String) -> String {
     String(decoding: name.lowercased().utf8.filter { !"_- ".utf8.contains($0) }, as: UTF8.self)
   }
@@ -119,7 +117,6 @@ struct RecordLayout {
     }
   }
 
-  /// The name of the record's field with a role, as the file spells it.
   func name(of role: Role, in event: EventText) -> String? {
     let all = event.members(0).map { event.string($0.name) }
     return names[role]?.lazy.compactMap { wanted in all.first { Self.plain($0) == wanted } }.first

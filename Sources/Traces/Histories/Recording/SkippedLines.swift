@@ -38,7 +38,6 @@ struct SkippedLines {
     if place.event > lastDamage?.place.event ?? -1 { lastDamage = (place, reason) }
   }
 
-  /// The first skipped line that follows the event with the given index.
   func first(after event: Int32) -> Place? {
     let index = places.indices.bisect { places[$0].event > event }
     return index < places.count ? places[index] : nil
@@ -50,7 +49,6 @@ struct SkippedLines {
 }
 
 extension HistoryBuilder {
-  /// The number of events, records or accesses that have been read.
   var position: Int32 { collectedCount ?? eventIndex }
 
   mutating func skipForeignLine(_ line: Int) { skipped.addForeignLine(at: (line, position)) }

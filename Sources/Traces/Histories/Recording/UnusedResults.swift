@@ -83,7 +83,6 @@ struct UnusedResults {
     if contradictsValue { fields[name]?.contradictsValue = true }
   }
 
-  /// Reports each unchecked field that seems to hold results, and marks the affected operations as unreliable.
   func report(in history: inout RecordedHistory, _ options: ReadingOptions) {
     for (name, field) in fields.sorted(by: { $0.key < $1.key }) where !options.ignored.contains(name) {
       let isOnlyInReads = hasAcknowledgements && !metadata.contains(name)

@@ -13,7 +13,6 @@ struct Box {
 struct ArrowRoutes {
   typealias Point = (x: Double, y: Double)
 
-  /// The distance between parallel arrows.
   static let spacing = 9.0
   private static let clearance = 5.0
 
@@ -35,7 +34,6 @@ struct ArrowRoutes {
     }
   }
 
-  /// The vertical space that the arrows need above a lane.
   func height(ofGutter gutter: Int) -> Double { Double(tracks[gutter]?.count ?? 0) * 2 * Self.spacing }
 
   private func gutters(of arrow: Int) -> (first: Int, last: Int) {

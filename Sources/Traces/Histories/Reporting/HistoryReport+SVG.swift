@@ -141,7 +141,6 @@ private struct Picture {
     width = max(width, corners.map(\.x).max()! + Self.margin)
   }
 
-  /// Draws an arrow's number in the middle of its longer horizontal segment.
   private mutating func draw(number: Int, on corners: [ArrowRoutes.Point]) {
     let tracks = [(corners[1], corners[2]), (corners[corners.count - 3], corners[corners.count - 2])]
     let (start, end) = tracks.max { abs($0.0.x - $0.1.x) < abs($1.0.x - $1.1.x) }!
@@ -150,7 +149,6 @@ private struct Picture {
     write("\(number)", x, start.y + 4, "d")
   }
 
-  /// Writes a legend below the diagram that explains each arrow.
   private mutating func explain(_ edges: [Violation.Edge], _ label: (Int) -> String) {
     for (index, edge) in edges.enumerated() {
       write("\(index + 1)  \(label(edge.from)) → \(label(edge.to)): \(edge.reason)", Self.margin, y + 12)

@@ -39,7 +39,6 @@ extension HistoryReport {
     return lines + list(style, explained: printed + boundaries.map(\.violation))
   }
 
-  /// Lists each kind of anomaly with its count, the affected values and an example.
   private func list(_ style: (Emphasis, String) -> String, explained: [Violation]) -> [String] {
     guard !anomalies.isEmpty else { return [] }
     var lines = ["", "  Anomalies:"]
@@ -107,7 +106,6 @@ extension HistoryReport {
     return parts.joined(separator: ", ")
   }
 
-  /// The first three distinct reasons why verdicts are inconclusive.
   private var openReasons: [String] {
     var reasons: [String] = []
     for case .unknown(let reason) in findings.map(\.verdict) where !reasons.contains(reason) { reasons.append(reason) }

@@ -18,10 +18,8 @@ extension RecordedHistory {
     }
   }
 
-  /// The label in reports: `T1` for a transaction, `#1` for an operation.
   func label(_ index: Int) -> String { "\(hasTransactions ? "T" : "#")\(index + 1)" }
 
-  /// The process of an operation: `process 3`.
   func process(_ index: Int) -> String { "process \(processes[span(index).process])" }
 
   /// Formats an operation and its result as separate strings, which a diagram can show on separate lines.

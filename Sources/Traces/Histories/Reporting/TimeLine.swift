@@ -74,8 +74,7 @@ struct TimeLine {
     layOut(history)
   }
 
-  /// Selects the operations to draw: those in `core`, and others close to them in time. The result is sorted by start
-  /// time.
+  /// The result is sorted by start time.
   private static func choose(_ history: RecordedHistory, _ core: [Int], _ limit: Int) -> [Int] {
     let core = Set(core)
     guard history.count > limit else { return Array(0..<history.count) }
@@ -96,7 +95,6 @@ struct TimeLine {
     return chosen.sorted()
   }
 
-  /// Compares numbers by value, and other names alphabetically.
   private static func isBefore(_ left: String, _ right: String) -> Bool {
     if let left = Int(left), let right = Int(right) { return left < right }
     return left < right

@@ -155,7 +155,6 @@ struct CommittedTransactions {
     }
   }
 
-  /// The transactions of each process, in the order in which they began.
   func sessions() -> [[Int32]] {
     var result = [[Int32]](repeating: [], count: Int(processes.max() ?? -1) + 1)
     for transaction in inOrder(of: begins) { result[Int(processes[Int(transaction)])].append(transaction) }

@@ -21,7 +21,6 @@ struct DependencyPaths: DirectedGraph {
   let order: [Int32]
   let positions: [Int32]
   private let edges: [Edge]
-  /// For each transaction, the indices in ``edges`` of the edges that leave it.
   private let outgoing: CompressedRows<Int32, Int32>
 
   init(order: [Int32], positions: [Int32], edges: [Edge]) {

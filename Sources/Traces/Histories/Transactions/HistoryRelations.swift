@@ -130,8 +130,6 @@ struct HistoryRelations {
     for key in keys.indices { keys[key] = KeyState() }
   }
 
-  /// Records which version wrote a value to a key. If two versions have the same value, that value is marked as
-  /// ambiguous.
   private mutating func add(_ version: Int32, _ key: Int32, _ value: Int32) {
     if value < 0 { return }
     let known = table[entryOf: key, value]

@@ -74,8 +74,7 @@ struct TransactionAnomalies {
     return census.isComplete
   }
 
-  /// Finds lost updates, in which two transactions both read a version and write its key. Each such version counts
-  /// once.
+  /// Each version counts once, however many updates of it are lost.
   private mutating func addLostUpdates(_ known: KnownDependencies) {
     var firstWriters: [Int: Int] = [:]
     var lost: Set<Int> = []

@@ -129,7 +129,6 @@ struct ViolationExplainer {
     }
   }
 
-  /// The last value that a transaction wrote to a key.
   private func written(_ key: Int32, by historyIndex: Int) -> String {
     let access = history.accesses[relations.accesses(of: historyIndex)].last { $0.key == key && $0.kind != .read }
     return access.map { history.names[$0.value] } ?? "?"

@@ -10,7 +10,7 @@ struct WeakLevels {
   /// Each transaction's predecessor in its session. It is empty if the level ignores sessions.
   let previous: [Int32]
 
-  /// Builds the graph of write-read, session and append-order edges. Its last node represents the initial state.
+  /// The graph's last node represents the initial state.
   func history() -> CommitGraph {
     var graph = CommitGraph(
       count: committed.count + 1, capacity: committed.readVersions.count + previous.count + committed.nextVersions.count

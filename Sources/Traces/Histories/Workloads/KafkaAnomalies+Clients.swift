@@ -85,7 +85,7 @@ extension KafkaAnomalies {
     client.polled.merge(polled) { $1 }
   }
 
-  /// Checks the offset of a record against the client's previous position, and returns the new position.
+  /// Returns the client's new position.
   private mutating func advance(to record: Record, _ index: Int, from last: Entry?, isPoll: Bool) -> Entry? {
     guard let offset = offset(of: record) else { return last }
     let process = history.process(index)

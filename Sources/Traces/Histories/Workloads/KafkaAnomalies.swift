@@ -18,12 +18,10 @@ struct KafkaAnomalies {
   private(set) var isCommitted: [Bool]
   /// The log of each key, sorted by offset.
   private(set) var logs: [[Entry]]
-  /// The offsets at which each record has been observed.
   private var places: [KeyedValue: [Entry]] = [:]
   /// For each key, the last time that a consumer read it from beginning to end: the seek, the final poll, and the
   /// offset reached.
   var sweeps: [Int32: (seek: Int, poll: Int, offset: Int64)] = [:]
-  /// For each consumer, its first poll whose result was not recorded.
   var blindPolls: [Int32: Int] = [:]
   private var reported: [String: Set<KeyedValue>] = [:]
   var list: AnomalyList = AnomalyList()
@@ -67,14 +65,12 @@ struct KafkaAnomalies {
     record.offset ?? (onlySender(of: record) == nil ? nil : places[record.name]?[0].offset)
   }
 
-  /// Records an anomaly, unless the same anomaly has already been recorded for this record.
   mutating func add(_ name: String, _ record: KeyedValue, core: [Int], _ summary: (String) -> String) {
     guard reported[name, default: []].insert(record).inserted else { return }
     let text = history.name(of: record)
     list.add(name, witness: text, forbiddenBy: ["kafka"]) { Violation(core: core, summary: summary(text)) }
   }
 
-  /// Reduces the log of a key to one entry for each offset, and reports conflicts and duplicates.
   private mutating func settleLog(_ key: Int32) {
     var log: [Entry] = []
     let names = history.names

@@ -32,7 +32,6 @@ package struct CSV {
 
   package var emptyRow: CSVRow { CSVRow(separator: separator) }
 
-  /// Whether a text closes all of its quotes, and whether each closing quote ends its cell.
   package func quotes(in text: [UInt8]) -> (areClosed: Bool, areProper: Bool) {
     var row = emptyRow
     let areClosed = text.withUnsafeBytes { row.split($0) }

@@ -11,7 +11,6 @@ struct ITFTrace {
   private let name: String
   private let document: LogRecord
   private let states: [LogValue]
-  /// Whether distcheck wrote the trace.
   private let isOurs: Bool
   private var next = 0
   /// The error to report if the trace is truncated. The states before the truncation can still be read.

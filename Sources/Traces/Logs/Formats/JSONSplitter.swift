@@ -9,7 +9,6 @@ struct JSONSplitter {
   }
 
   private(set) var isInArray = false
-  /// The line in which the last array began.
   private(set) var arrayLine: Int?
   /// The object that is being read, whose closing brace has not been seen yet.
   private(set) var open: Document?

@@ -2,7 +2,6 @@ import DistCheckJSON
 
 /// Parses lines of key-value pairs, such as `level=info msg="became leader" term=3`.
 enum Logfmt {
-  /// The offset of the first `key=value` pair in a line.
   static func start(in line: [UInt8]) -> Int? {
     line.split(whereSeparator: \.isSpace).first { word in
       word.firstIndex(of: UInt8(ascii: "=")).map { isKey(word[..<$0]) } ?? false
@@ -44,7 +43,6 @@ enum Logfmt {
     return fields
   }
 
-  /// Whether `keys` is a prefix of `whole`, allowing the last key to be truncated.
   static func keys(_ keys: [String], begin whole: [String]) -> Bool {
     guard let last = keys.last, keys.count <= whole.count else { return false }
     return whole.starts(with: keys.dropLast()) && whole[keys.count - 1].hasPrefix(last)

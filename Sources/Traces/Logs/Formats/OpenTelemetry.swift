@@ -109,14 +109,12 @@ struct OpenTelemetry {
     }
   }
 
-  /// Records that entries were delivered, and returns whether any of them differs from all earlier ones.
   private func isNew(_ added: [Entry]) -> Bool {
     let known = delivered.records.count
     delivered.records.formUnion(added.map { [$0.origin.resource, $0.text] })
     return delivered.records.count > known
   }
 
-  /// Adds an entry, unless its id shows that it is a duplicate.
   private mutating func append(_ entry: Entry) {
     let isFirst = entry.origin.span != nil ? isNew([entry]) : entry.uid.map { delivered.uids.insert($0).inserted }
     if isFirst == false { duplicates += 1 } else { entries.append(entry) }
@@ -357,10 +355,7 @@ struct OpenTelemetry {
     }
   }
 
-  /// Formats members as a JSON object.
-  ///
-  /// - Parameter attributes: The number of leading members that are attributes. These are all kept, even if their names
-  ///   repeat.
+  /// `attributes` is the number of leading members that are attributes. These are all kept, even if their names repeat.
   private static func object(_ members: Members, attributes: Int = .max) -> String {
     var writer = JSONWriter(usesShortEscapes: true)
     var seen: Set<String> = []

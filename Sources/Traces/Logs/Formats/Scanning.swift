@@ -10,7 +10,6 @@ package struct BracketCounter {
 
   package init(allowsEDN: Bool) { self.allowsEDN = allowsEDN }
 
-  /// Whether the next byte is in a string, or escaped.
   @inlinable package var isQuoted: Bool { isInString || isEscaped }
 
   /// Returns whether the byte closes the outermost bracket.

@@ -50,7 +50,6 @@ package struct Timestamp {
     wholeSeconds = ((day * 24 + parts.hour) * 60 + parts.minute - (parts.offset ?? 0)) * 60 + parts.second
   }
 
-  /// Parses a text in any of the default formats.
   package init?(_ text: String) {
     var text = text
     let found = text.withUTF8 { bytes -> Timestamp? in

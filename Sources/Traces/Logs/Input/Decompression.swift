@@ -21,7 +21,6 @@ final class Decompression: ByteSource {
   private let inputEnd: Descriptor
   private let output: Descriptor
   private let chunk = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 16, alignment: 1)
-  /// The range of the current chunk that has not been written to the decompressor yet.
   private var unsent = 0..<0
 
   init(_ source: any ByteSource, by program: String) throws(LogError) {

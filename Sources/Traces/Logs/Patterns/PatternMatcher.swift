@@ -109,7 +109,6 @@ struct PatternMatcher {
 }
 
 extension PatternProgram {
-  /// The first instruction from a given one that does more than mark a group.
   @inline(__always)
   fileprivate func firstTest(from start: Int) -> Instruction {
     var index = start

@@ -54,7 +54,6 @@ extension FileCheck {
         .usage, "--replay: the token belongs to another specification, to other constants, or to an earlier version")
   }
 
-  /// Explains why an action is not enabled, or why a property is false.
   func explain(_ name: String?, at token: String?, _ models: [ModelRunner.Model]) async throws {
     try await recordFirstAnswer(among: models, runner.kind) { compiled in
       let explaining = Request.Explaining(code: try await compiled.code(), name: name, token: token)

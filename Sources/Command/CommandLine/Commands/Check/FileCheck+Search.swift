@@ -58,7 +58,6 @@ extension FileCheck {
     return (report, nil)
   }
 
-  /// Throws unless the model has the properties that `--witness` names and the quantities that `--scheduler` names.
   private func validateNames(_ report: Report, of model: ModelRunner.Model) throws {
     for name in job.schedulers where !report.quantities.contains(where: { $0.name == name }) {
       throw CommandError(.usage, "--scheduler: \(model.name) has no quantity \"\(name)\"")

@@ -36,14 +36,11 @@ struct FileCheck {
     try await run(sweeps)
   }
 
-  /// - Parameter sweeps: For each chosen model, its searches.
   func run(_ sweeps: [[PlannedRun]]) async throws {
     defer { ProgressLine.end() }
     for searches in sweeps { try await sweep(searches, of: sweeps.count * searches.count) }
   }
 
-  /// Registers all models of the file as pending work, before any is searched.
-  ///
   /// - Returns: For each chosen model, a search for each combination of constants. Without `-D` there is one.
   private func plan(_ chosen: [ModelRunner.Model], among all: [ModelRunner.Model]) -> [[PlannedRun]] {
     let combinations = ConstantSetting.combinations(prepared.settings)
@@ -138,8 +135,6 @@ struct FileCheck {
 
   // MARK: Sweeps
 
-  /// Checks one model under every combination of constants.
-  ///
   /// - Parameter total: The number of searches in the file.
   private func sweep(_ searches: [PlannedRun], of total: Int) async throws {
     if searches.count > 1 {

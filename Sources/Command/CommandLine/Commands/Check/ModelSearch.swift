@@ -34,7 +34,6 @@ struct ModelSearch: Sendable {
     return request
   }
 
-  /// Runs the search, and finds the source lines of what it reports.
   func report() async throws -> Report {
     let request = try await request()
     let found =

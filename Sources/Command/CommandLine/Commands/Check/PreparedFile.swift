@@ -7,7 +7,7 @@ struct PreparedFile {
   let settings: [ConstantSetting]
   let share: FileShare
   let isAlone: Bool
-  /// The searches in the unoptimised build, or nil if that build is not tried first.
+  /// Nil if the unoptimised build is not tried first.
   let early: EarlyVerdicts?
   private let work: Task<Void, Never>
 

@@ -122,7 +122,6 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     return changes.isEmpty ? [] : ["\(what): \(changes.joined(separator: ", "))"]
   }
 
-  /// Reports how many states only one version has, with a shortest path to one of them.
   private func missing(
     from others: Event.Summary, in summary: Event.Summary, _ version: ModelVersion, _ word: String
   ) async throws -> [String] {
@@ -134,7 +133,6 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     return try await [head] + version.traceLines(to: index)
   }
 
-  /// Reports how many states both versions reach but only one has as initial states, with an example.
   private func initial(
     of summary: Event.Summary, butNotOf others: Event.Summary, _ version: ModelVersion
   ) async throws -> [String] {

@@ -52,7 +52,6 @@ struct SpecificationVersion {
 }
 
 struct ModelVersion {
-  /// The name of the version.
   let name: String
   let compiled: CompiledModel
 

@@ -33,7 +33,6 @@ struct FileSimulation {
     }
   }
 
-  /// Registers all models of the file as pending work, and returns the runs to simulate.
   private func plan(_ chosen: [ModelRunner.Model], among all: [ModelRunner.Model], _ values: ConstantValues)
     -> [PlannedRun]
   {

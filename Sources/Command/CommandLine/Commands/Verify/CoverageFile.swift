@@ -12,10 +12,8 @@ struct CoverageFile {
   private(set) var actions: [VerificationReport.Action] = []
   private(set) var goals: [VerificationReport.Goal] = []
 
-  /// Reads the file, if it exists.
-  ///
-  /// - Throws: `CommandError` if the file is not a coverage file, or belongs to another specification. The file is left
-  ///   unchanged.
+  /// - Throws: `CommandError` if the file exists but is not a coverage file, or belongs to another specification. The
+  ///   file is left unchanged.
   init(_ path: String, specification: String) throws(CommandError) {
     self.path = path
     self.specification = specification

@@ -73,7 +73,6 @@ struct FileVerification {
   /// The programs that are compiled with the sizes that the log needs.
   private struct Programs {
     var make: (Build.Kind, Builds.Manner) async throws -> URL
-    /// Whether the optimised build with the log mapping still has to be compiled.
     var lacksOptimized = false
   }
 
@@ -81,7 +80,6 @@ struct FileVerification {
     log.paths.reduce(0) { $0 + ((try? FileManager.default.attributesOfItem(atPath: $1))?[.size] as? Int ?? 0) }
   }
 
-  /// Returns the builds for the sizes that the log needs, and the constants to pass to the program.
   private func configure(_ log: Request.Log, _ values: ConstantValues) async throws -> (Programs, Request.Subject) {
     guard let mapping = file.mapping else {
       let all = try await runner.models(limit: limit?.duration)

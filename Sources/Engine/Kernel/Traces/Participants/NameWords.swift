@@ -19,7 +19,6 @@ struct NameWords {
     all = words.filter { !$0.isEmpty }
   }
 
-  /// The words that are in a list, in the singular.
   func words(in list: Set<String>) -> [String] { all.map(Self.singular).filter(list.contains) }
 
   func mentions(_ list: Set<String>) -> Bool { all.contains { list.contains($0) || list.contains(Self.singular($0)) } }

@@ -103,7 +103,6 @@ struct NodeFamilies {
     }
   }
 
-  /// Adds the values of parameters with which an action was never seen to be enabled.
   private mutating func addRanges(_ ranges: [String: [[Value]]]) {
     for (index, sort) in sorts.enumerated() where sort.slots[0].place == .argument {
       let slot = sort.slots[0]
@@ -233,7 +232,6 @@ struct NodeFamilies {
     }
   }
 
-  /// Whether a step has a parameter of a sort, or reads or changes a collection that is indexed by it.
   private static func uses(_ sort: Family, in step: SeenStep) -> Bool {
     sort.slots.contains { slot in
       slot.place == .argument

@@ -117,7 +117,6 @@ struct ParticipantFinder {
     return groups[group].node(ofStep: position, in: family, families).map { name(of: $0.key, in: family) }
   }
 
-  /// The participant that a message is meant for, whether or not it arrives.
   func receiver(of message: SeenMessage, in step: SeenStep) -> String? {
     let mentions = families.separatingOutsiders(message.mentions(on: .received)) + step.offices
     let address = mentions.first { $0.source.slot.place == .receiver }
@@ -155,7 +154,6 @@ struct ParticipantFinder {
     families.separatingOutsiders(message.mentions(on: .sent)).first { $0.source.slot.place == .sender }.flatMap(name)
   }
 
-  /// The text for the arrow of a message, given the participant that has sent it.
   func label(of message: SeenMessage, sentBy participant: String?) -> String {
     let isForwarded = sender(of: message).map { $0 != participant } ?? false
     let typeName = collections.candidates[message.channel]?.element.typeName ?? "("

@@ -115,7 +115,6 @@ struct RoleAssignment {
     return assign(index, role)
   }
 
-  /// Whether most steps of a group say which node of a family takes them.
   private func namesNodes(_ index: Int, of family: Int) -> Bool {
     let group = groups[index]
     return 2 * group.steps.indices.count { group.node(ofStep: $0, in: family, families) != nil } >= group.steps.count
@@ -358,7 +357,6 @@ struct RoleAssignment {
     if candidates.count == 1 { assign(index, candidates[0]) }
   }
 
-  /// Joins a group to the only participant that changes the fields that the group reads.
   private mutating func joinReader(_ index: Int) {
     guard groups[index].communicates else { return }
     for root in groups[index].reads where !NameWords(root).mentions(NameWords.clocks) {
@@ -455,6 +453,5 @@ struct RoleAssignment {
 }
 
 extension [String] {
-  /// The array itself if it has one element, and otherwise an empty array.
   fileprivate var single: [String] { count == 1 ? self : [] }
 }

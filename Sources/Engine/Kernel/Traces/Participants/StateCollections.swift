@@ -125,7 +125,7 @@ struct StateCollections {
 }
 
 extension Value {
-  /// The entries of an array, a dictionary or a map. Nil for other values.
+  /// Nil unless the value is an array, a dictionary or a map.
   var indexedEntries: [Entry]? {
     if case .map(let entries) = self { return entries }
     return asDictionary ?? asArray?.enumerated().map { Entry(key: .integer($0), value: $1) }

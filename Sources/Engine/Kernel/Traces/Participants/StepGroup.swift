@@ -6,7 +6,6 @@ struct StepGroup {
   let name: NameWords
   /// The changed fields, in the order in which they were first changed.
   let writes: [SeenStep.Write]
-  /// The top-level fields that the steps are known to read.
   let reads: [String]
   let sent: [SeenMessage]
   /// The mentions of each step that have a single value.
@@ -85,7 +84,6 @@ struct StepGroup {
     if echoes.count < rivals.count { sources.removeAll(where: echoes.contains) }
   }
 
-  /// The most reliable mention of a node in a step.
   func node(ofStep index: Int, _ families: NodeFamilies) -> NodeMention? {
     sources.lazy.compactMap { families.numbers[$0.slot] }.first.flatMap { node(ofStep: index, in: $0, families) }
   }

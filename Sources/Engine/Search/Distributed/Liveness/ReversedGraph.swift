@@ -28,7 +28,6 @@ final class ReversedGraph {
   let states: StateSet
   /// The initial states come first in `states`.
   private(set) var initialCount = 0
-  /// The edges, grouped by target state.
   private(set) var edges = CompressedRows<Int, Edge>([[Edge]]()) { $0 }
   private(set) var labels: [Label] = []
   private(set) var valuations: [StepRecorder.Valuation] = []

@@ -24,7 +24,6 @@ final class ReversedProduct {
 
   let graph: ReversedGraph
   let automaton: BuchiAutomaton
-  /// The index of this property in the `letters` arrays of the graph's states and steps.
   let property: Int
   private let span: Int
   /// For each automaton state, its incoming transitions and their sources.

@@ -5,7 +5,6 @@ import DistCheckKernel
 /// then all ranks exchange them.
 final class Rounds {
   let world: Communicator
-  /// The words to send to each rank, including this one.
   let outgoing: UnsafeMutableBufferPointer<[UInt64]>
   private let maxWords: Int
   private let control: UnsafeMutablePointer<SearchControl>
@@ -30,7 +29,6 @@ final class Rounds {
     outgoing.deallocate()
   }
 
-  /// The number of items of the given size to gather in one round.
   func share(ofWords words: Int) -> Int { max(1, maxWords / words) }
 
   /// Ends a round by exchanging the gathered words. This is a collective operation.

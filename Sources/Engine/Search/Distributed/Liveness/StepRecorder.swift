@@ -11,7 +11,6 @@ final class StepRecorder {
     /// there.
     var letters: [UInt64] = []
     var finalLetters: [UInt64] = []
-    /// The fairness conditions that are enabled.
     var enabled: [Int] = []
     var leavesConstraint = false
   }
@@ -35,7 +34,6 @@ final class StepRecorder {
 
   /// The steps to send to each owner. A step is one word with its source and label, followed by its packed target.
   var outgoing: [[UInt64]]
-  /// For each state that was expanded, the number of its valuation.
   var expanded: [(state: Int, valuation: Int)] = []
   /// The state and the property to blame for an evaluation error.
   private(set) var current = (state: 0, property: 0)
