@@ -111,13 +111,15 @@ let package = Package(
       exclude: ["HTML/Resources", "Stubs"]),
     .module(
       "Command/Driver",
-      uses: ["CCommand", "Cluster", "Kernel", "Messages", "Probability", "Reporting", "Runtime", "System"],
+      uses: ["CCommand", "Cluster", "Kernel", "Messages", "Reporting", "Runtime", "System"],
       exclude: ["Cluster/Resources"]),
+    .module(
+      "Command/Quantities", uses: ["Driver", "Kernel", "Messages", "Probability", "Reporting", "Runtime", "System"]),
     .module(
       "Command/CommandLine",
       uses: [
-        "AnySize", "Cluster", "Driver", "Exports", "Formulas", "Histories", "Kernel", "Logs", "Messages", "Reporting",
-        "Runtime", "System",
+        "AnySize", "Cluster", "Driver", "Exports", "Formulas", "Histories", "Kernel", "Logs", "Messages", "Quantities",
+        "Reporting", "Runtime", "System",
       ],
       products: [
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -223,15 +225,28 @@ let wholeModuleFlags: [String] = [
   "-Xfrontend", "-enable-single-module-llvm-emission",
 ]
 
+/// These turn off the compiler's checks of its own work, and steps that only make the program smaller. Together they take
+/// a tenth of a build.
+let timeSavers: [String] = [
+  "-disable-llvm-verify", "-sil-verify-none", "-disable-experimental-parser-round-trip", "-disable-llvm-value-names",
+  "-disable-split-cold-code", "-disable-llvm-merge-functions-pass",
+]
+
+/// The passes of Swift's optimiser that cost a debug build more than they gain.
+let slowPasses: [String] = [
+  "mandatory-redundant-load-elimination", "loop-invariant-code-motion", "bcopts", "arc-sequence-opts",
+]
+
 /// - Parameter checksAccesses: Whether to look for data races and overlapping accesses, as CI does.
 func swiftSettings(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
   let name = target.shortName
-  // The compiler's checks of its own work take 7% of a debug build, and debug information takes 15%.
-  var flags: [String] = ["-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none"]
-  var debug: [String] = ["-Xfrontend", "-gnone", "-index-ignore-system-modules"]
+  var flags: [String] = timeSavers.flatMap { ["-Xfrontend", $0] }
+  // Debug information would take 15% of a debug build.
+  var debug: [String] = ["-Xfrontend", "-gnone", "-index-ignore-system-modules", "-index-ignore-clang-modules"]
   if !checksAccesses {
     flags += ["-Xllvm", "-sil-disable-pass=send-non-sendable"]
     debug.append("-enforce-exclusivity=unchecked")
+    debug += slowPasses.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
   }
 
   if hotModules.contains(name) { flags.append("-O") }

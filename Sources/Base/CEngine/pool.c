@@ -342,6 +342,8 @@ void ce_release_pool(ce_pool *pool, ce_pool_mark mark) {
   for (const record *each = pool->newest; each != NULL; each = each->earlier) place(current, each);
 }
 
+uint64_t ce_release_count(const ce_pool *pool) { return pool->releaseCount; }
+
 ptrdiff_t ce_take_added_bytes(void) {
   ptrdiff_t bytes = addedBytes;
   addedBytes = 0;

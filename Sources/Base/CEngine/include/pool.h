@@ -53,6 +53,9 @@ ce_pool_mark ce_mark_pool(ce_pool *pool);
 /// Frees the values that were added after a mark. No other thread may be using the pool.
 void ce_release_pool(ce_pool *pool, ce_pool_mark mark);
 
+/// How often values have been freed.
+uint64_t ce_release_count(const ce_pool *pool);
+
 /// The memory that the calling thread has added to any pool since it last asked, in bytes.
 ptrdiff_t ce_take_added_bytes(void);
 

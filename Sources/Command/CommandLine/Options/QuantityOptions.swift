@@ -1,5 +1,6 @@
 import ArgumentParser
 import DistCheckDriver
+import DistCheckQuantities
 
 struct QuantityOptions: ParsableArguments {
   @Flag(help: "Compute exact fractions, however long that takes.")

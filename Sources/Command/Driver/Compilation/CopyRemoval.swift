@@ -193,6 +193,11 @@ struct CopyRemoval {
     definitions[name].map { lines[$0].hasSyntax(" = alloca ") } ?? false
   }
 
+  /// A closure loads the addresses of its captures. They can point anywhere, so `mayWrite` takes every write for theirs.
+  private func isLoaded(_ name: Substring) -> Bool {
+    definitions[name].map { LLVMInstruction(lines[$0]).opcode == "load" } ?? false
+  }
+
   /// Whether a pointer existed before the function began: an argument, or the successor in the engine's buffer.
   private func isOutside(_ name: Substring) -> Bool {
     guard takesStates, let load = definitions[name].map({ LLVMInstruction(lines[$0]) }), load.opcode == "load" else {
@@ -270,7 +275,7 @@ struct CopyRemoval {
     let arguments = LLVMIR.arguments(of: lines[copy])
     guard arguments.count == 4, let size = Int(arguments[2].dropFirst(4)), arguments[3] == "i1 false",
       case let name = LLVMInstruction(lines[copy]).arguments[1], case let path = path(from: name),
-      isVariable(path.root) || isOutside(path.root)
+      isVariable(path.root) || isOutside(path.root) || isLoaded(path.root)
     else { return nil }
     var source = Source(root: path.root, base: name, offset: 0, size: size, alignment: Self.alignment(arguments[1]))
     for step in path.steps {

@@ -21,7 +21,7 @@ extension SpecificationCompiler {
     else { return false }
     let module = TracedModule(CopyRemoval.apply(to: inlined), isInstrumented: !omittedStages.contains(.tracing))
     async let instrumented = translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
-    guard let plain = try await translate(module.plain, by: optimizer, Self.lastStage, in: work),
+    guard let plain = try await translate(module.plain, by: optimizer, lastStage, in: work),
       let objects = try await cold.map({ [plain, $0] })
     else { return false }
 
@@ -30,7 +30,9 @@ extension SpecificationCompiler {
   }
 
   /// Splitting off cold code would make hundreds of small functions, each of which costs time in the later stages.
-  private static let firstStage: [String] = ["-O1", "-S", "-emit-llvm", "-mllvm", "-hot-cold-split=false"]
+  private static let withoutSplitting: [String] = ["-Xclang", "-fno-split-cold-code"]
+
+  private static let firstStage: [String] = ["-O1", "-S", "-emit-llvm"] + withoutSplitting
 
   private static let withoutOptimizer: [String] = ["-O0", "-c", "-mllvm", "-fast-isel=false"]
 
@@ -42,7 +44,12 @@ extension SpecificationCompiler {
   /// LLVM 21 would use that selector for functions marked `optnone`. It folds a load of Swift's error register into a
   /// comparison, as if the register were an address. Swift itself never emits such a load, but the first stage leaves
   /// one where it has inlined a call to a function with typed throws.
-  private static let lastStage = ["-O2", "-c", "-mllvm", "-fast-isel=false", "-mllvm", "-hot-cold-split=false"]
+  ///
+  /// Code on Swift's collections spends its time in the standard library, so a second round of optimisation gains nothing.
+  private var lastStage: [String] {
+    ["-O2", "-c", "-mllvm", "-fast-isel=false"] + Self.withoutSplitting
+      + (dialect.contains(.swiftValues) ? ["-Xclang", "-disable-llvm-passes"] : [])
+  }
 
   /// - Returns: The path of clang's output, or nil if clang failed.
   private func translate(

@@ -119,12 +119,12 @@ final class AnyMessagesCheck {
   }
 
   private func confirmRemaining(by plainSearch: SearchFunction) {
-    for index in unconfirmed.keys.sorted()
+    let deadline = setup.bounds.timeout.map { start + $0 }
+    for (index, findings) in unconfirmed.sorted(by: { $0.key < $1.key })
     where result.fault == nil && result.violated.isEmpty && !control.pointee.isStopped {
-      let time = setup.bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
-      if let trace = confirmation.trace(deciding: index, setup, within: time, by: plainSearch) {
-        settle(index, by: trace)
-      }
+      let trace = confirmation.trace(
+        like: findings[0].finding, deciding: index, setup, until: deadline, by: plainSearch)
+      if let trace { settle(index, by: trace) }
     }
   }
 

@@ -21,13 +21,19 @@ struct Confirmation {
     return try? Trace(path, of: system, failing: interpreter.failingChoice(finding, in: last))
   }
 
-  /// Looks for any execution that violates a property or reaches a goal, with an ordinary search of limited size.
+  /// Looks for any execution that violates a property or reaches a goal, with two searches of limited size.
   ///
   /// A saturated search finds the shortest paths first. Those paths often rely on duplicated messages, even when a
   /// longer path would need no duplicates.
-  func trace(deciding property: Int, _ setup: SearchSetup, within time: Duration?, by plainSearch: SearchFunction)
-    -> Trace?
-  {
+  func trace(
+    like finding: SaturationFinding, deciding property: Int, _ setup: SearchSetup,
+    until deadline: ContinuousClock.Instant?,
+    by plainSearch: SearchFunction
+  ) -> Trace? {
+    let memory = max(0, setup.bounds.memory - search.byteCount)
+    let maximal = MaximalStateSearch(finding: finding, interpreter: interpreter, control: control)
+    if let path = maximal.path(within: memory) { return try? Trace(path, of: system) }
+
     var plain = system
     plain.reductions.erasure = nil
     plain.mayStop = { _ in true }
@@ -37,7 +43,8 @@ struct Confirmation {
     }
 
     // One thread, so that the state limit cuts the search at the same place in every run.
-    let bounds = Bounds(maxStates: 1_000_000, timeout: time, memory: max(0, setup.bounds.memory - search.byteCount))
+    let time = deadline.map { max(.milliseconds(1), $0 - .now) }
+    let bounds = Bounds(maxStates: 1_000_000, timeout: time, memory: memory)
     return plainSearch(plain, bounds, 1).properties[0].trace.flatMap { try? Trace($0.path, of: system) }
   }
 

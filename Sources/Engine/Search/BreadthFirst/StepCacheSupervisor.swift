@@ -40,9 +40,15 @@ final class StepCacheSupervisor: CacheSupervisor {
 
   private func scheduleReview() { nextReview = trial.reviewInterval.map { .now + $0 } }
 
+  /// With symmetry, every successor has to be written out and numbered again. That takes longer than a step on bounded
+  /// types.
+  private var isSlowerThanCode: Bool {
+    trial.thresholds.use == .auto && search.system.isSymmetric && !search.system.hasPooledValues
+  }
+
   func beginLevel(size: Int) {
     guard isTimeToTry(levelSize: size) else { return maintain() }
-    guard mayPay else { return }
+    guard mayPay, !isSlowerThanCode else { return }
 
     let made = try? StepCache(
       search.system, workers: search.pool.count, maxBytes: search.bounds.memory / 8, trial.thresholds)

@@ -6,7 +6,9 @@ import DistCheckKernel
 
 extension Elements {
   /// The elements must be sorted by their bytes. If the element is absent, the index is where it should be inserted.
-  @inlinable
+  ///
+  /// Unless this is inlined, it copies the elements before every search, for the sake of the rare one with padding.
+  @inlinable @inline(__always)
   func position(of element: Element) -> (index: Int, isPresent: Bool) {
     if UnusedBytes.includePadding { return positionIgnoringPadding(of: element) }
     var index = 0

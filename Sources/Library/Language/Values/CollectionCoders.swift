@@ -116,8 +116,17 @@ final class TableCoder<Values: Collection>: CollectionCoder<Values> {
   override func encode(_ table: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
     guard isReadable, !cache.isCareful else { return super.encode(table, cache) }
     let storage = TableStorage(at: table.load(as: UnsafeRawPointer.self))
-    let stride = codecs[0].unsafelyUnwrapped.stride
+    let codec = codecs[0].unsafelyUnwrapped
+    guard isSet, storage.count > 0, !codec.hasPooledFields, (1...Int(CE_SET_ELEMENT_BYTES)).contains(codec.size),
+      let known = ce_find_set(cache.setTable(for: codec), storage.keys, storage.bitmap(isSet: true), storage.count)
+    else { return encode(storage, cache) }
 
+    if known.pointee == 0 { known.pointee = encode(storage, cache) }
+    return known.pointee
+  }
+
+  private func encode(_ storage: TableStorage, _ cache: ValueCache) -> UInt64 {
+    let stride = codecs[0].unsafelyUnwrapped.stride
     return withScratch(storage.count * stride) { copies in
       storage.forEachBucket(isSet: isSet) { bucket, position in
         let copy = copies + position &* stride

@@ -16,11 +16,15 @@ struct TableStorage {
   var keys: UnsafeRawPointer { object.load(fromByteOffset: 48, as: UnsafeRawPointer.self) }
   var values: UnsafeRawPointer { object.load(fromByteOffset: 56, as: UnsafeRawPointer.self) }
 
+  /// A bit for each bucket, which is set if the bucket is occupied. The bits after the last bucket are set too.
+  func bitmap(isSet: Bool) -> UnsafePointer<UInt64> {
+    UnsafeRawPointer(object + (isSet ? 56 : 64)).assumingMemoryBound(to: UInt64.self)
+  }
+
   /// Calls the body with each occupied bucket, and with the number of such buckets before it.
   @inline(__always)
   func forEachBucket(isSet: Bool, _ body: (_ bucket: Int, _ position: Int) -> Void) {
-    // A bit for each bucket follows the fields. The bits after the last bucket are set.
-    let bitmap = (object + (isSet ? 56 : 64)).assumingMemoryBound(to: UInt64.self)
+    let bitmap = bitmap(isSet: isSet)
     let count = count
     var position = 0
     var word = 0

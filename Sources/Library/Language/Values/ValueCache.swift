@@ -32,6 +32,7 @@ struct ValueCache {
     var runningTest: Unmanaged<RepetitionTest>?
     var acceptsConstants: Bool = false
     var footprints: FootprintTable?
+    let setTables: FlatList<(codec: UnsafeMutableRawPointer, table: OpaquePointer?)> = FlatList()
   }
 
   private let storage: UnsafeMutablePointer<Storage>
@@ -48,6 +49,8 @@ struct ValueCache {
       cache.destroyValues()
       cache.storage.pointee.codecs.deallocate()
       cache.storage.pointee.footprints?.deallocate()
+      for entry in cache.storage.pointee.setTables.elements { ce_free_set_table(entry.table) }
+      cache.storage.pointee.setTables.deallocate()
       cache.storage.deallocate()
     }
     return UnsafeMutableRawPointer(storage)
@@ -116,6 +119,17 @@ struct ValueCache {
     storage.pointee.footprints?.deallocate()
     let table = FootprintTable(for: control)
     storage.pointee.footprints = table
+    return table
+  }
+
+  /// The thread's table for the sets of a type without pooled fields; see `sets.h`.
+  func setTable(for element: ImageCodec) -> OpaquePointer? {
+    let tables = storage.pointee.setTables
+    for entry in tables.elements where entry.codec == element.address { return entry.table }
+
+    let table = ce_make_set_table(
+      element.size, element.stride, { ImageCodec(at: $0!).unusedBytes?.clearAll($1!) }, element.address)
+    tables.append((element.address, table))
     return table
   }
 

@@ -1,6 +1,7 @@
 import DistCheckDriver
 import DistCheckKernel
 import DistCheckMessages
+import DistCheckQuantities
 import DistCheckReporting
 
 /// What `distcheck check` has been asked to do with each file. It is derived once from the options, and never changes.

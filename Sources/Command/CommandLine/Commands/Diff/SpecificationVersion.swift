@@ -1,5 +1,6 @@
 import DistCheckDriver
 import DistCheckMessages
+import DistCheckQuantities
 import DistCheckReporting
 import Foundation
 

@@ -1,3 +1,4 @@
+import DistCheckDriver
 import DistCheckKernel
 import DistCheckMessages
 import DistCheckProbability

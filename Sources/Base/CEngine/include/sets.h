@@ -1,0 +1,29 @@
+// Finds the number of a Swift set without sorting its elements or visiting the pool.
+//
+// A search builds the same sets again and again, from a small supply of elements. So each element gets a bit, and a table
+// maps the bits of a set to its number. This relies on one fact: the content of an element is determined by its bytes.
+// `RepetitionTest` encodes a sample of the sets without the table.
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum { CE_SET_ELEMENT_BYTES = 64, CE_SET_ELEMENT_COUNT = 192 };
+
+/// The table for one type of set. It belongs to one thread.
+typedef struct ce_set_table ce_set_table;
+
+/// Makes the bytes of an element canonical.
+typedef void (*ce_element_cleaner)(const void *context, void *element);
+
+/// Creates a table for elements of 1 to `CE_SET_ELEMENT_BYTES` bytes. Returns NULL if memory runs out.
+ce_set_table *ce_make_set_table(ptrdiff_t size, ptrdiff_t stride, ce_element_cleaner clean, const void *context);
+
+void ce_free_set_table(ce_set_table *table);
+
+/// The place for the number of a set that is not empty. It holds 0 if the number is not known, and the caller should then
+/// fill it in. Returns NULL once the table has met more than `CE_SET_ELEMENT_COUNT` different elements.
+///
+/// `bitmap` has a bit for each occupied slot of `elements`. Only its first `count` set bits are used.
+uint64_t *ce_find_set(ce_set_table *table, const void *elements, const uint64_t *bitmap, ptrdiff_t count);
