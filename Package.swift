@@ -216,7 +216,7 @@ let hotModules: Set<String> = ["Saturation", "Symmetry", "Tables"]
 /// The modules that parse options, write reports or wait for another process. Optimising them would only lengthen
 /// `./install`.
 let coldModules: Set<String> = [
-  "AnySize", "CommandLine", "Driving", "Explanations", "Exports", "Messages", "Reporting", "Scenarios",
+  "AnySize", "CommandLine", "Driving", "Explanations", "Exports", "Messages", "Prover", "Reporting", "Scenarios",
 ]
 
 /// The flags that make a debug build compile a module as a whole, which is less work than compiling it in batches.
@@ -225,28 +225,24 @@ let wholeModuleFlags: [String] = [
   "-Xfrontend", "-enable-single-module-llvm-emission",
 ]
 
-/// These turn off the compiler's checks of its own work, and steps that only make the program smaller. Together they take
-/// a tenth of a build.
-let timeSavers: [String] = [
+/// These turn off the compiler's checks of its own work, which take 7% of a debug build.
+let omittedChecks: [String] = [
   "-disable-llvm-verify", "-sil-verify-none", "-disable-experimental-parser-round-trip", "-disable-llvm-value-names",
-  "-disable-split-cold-code", "-disable-llvm-merge-functions-pass",
 ]
 
-/// The passes of Swift's optimiser that cost a debug build more than they gain.
-let slowPasses: [String] = [
-  "mandatory-redundant-load-elimination", "loop-invariant-code-motion", "bcopts", "arc-sequence-opts",
-]
+/// These passes of Swift's optimiser take a tenth of a build, and LLVM does their work again.
+let omittedPasses: [String] = ["mandatory-redundant-load-elimination", "loop-invariant-code-motion", "bcopts"]
 
 /// - Parameter checksAccesses: Whether to look for data races and overlapping accesses, as CI does.
 func swiftSettings(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
   let name = target.shortName
-  var flags: [String] = timeSavers.flatMap { ["-Xfrontend", $0] }
+  var flags: [String] = omittedChecks.flatMap { ["-Xfrontend", $0] }
+  flags += omittedPasses.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
   // Debug information would take 15% of a debug build.
   var debug: [String] = ["-Xfrontend", "-gnone", "-index-ignore-system-modules", "-index-ignore-clang-modules"]
   if !checksAccesses {
     flags += ["-Xllvm", "-sil-disable-pass=send-non-sendable"]
     debug.append("-enforce-exclusivity=unchecked")
-    debug += slowPasses.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
   }
 
   if hotModules.contains(name) { flags.append("-O") }

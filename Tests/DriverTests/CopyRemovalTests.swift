@@ -53,6 +53,19 @@ struct CopyRemovalTests {
     #expect(text.contains("ptr %c-1, i64 0, i64 %1\n  %4 = load i64, ptr %c-2, align 4\n"))
   }
 
+  /// A closure loads the address of a captured state from its context. That can be the address of any variable.
+  @Test func sourceAtALoadedAddress() {
+    func loading(between: String) -> String {
+      function(argument: "ptr noalias readonly %context", between: between)
+        .replacing("  %.log =", with: "  %0 = load ptr, ptr %context, align 8\n  %.log =")
+    }
+    #expect(!CopyRemoval.apply(to: loading(between: "")).contains("memcpy"))
+    for write in ["%9 = alloca i8\n  store i8 1, ptr %9", "store i8 1, ptr %context", "call void @f()"] {
+      let text = loading(between: "  \(write)\n")
+      #expect(CopyRemoval.apply(to: text) == text, "\(write)")
+    }
+  }
+
   @Test func sourceAtAComputedAddress() {
     let text = function().replacing("ptr %0, i64 8", with: "ptr %0, i64 %1")
     #expect(CopyRemoval.apply(to: text).contains("  %c-1 = getelementptr i8, ptr %.log, i64 0\n"))

@@ -34,6 +34,41 @@ import Testing
     #expect(completed >= 2)
   }
 
+  /// A server counts replies without asking who has sent them. Each client floods the network, and only the first and
+  /// the last reply.
+  private struct Tally: Specification {
+    enum Message: NetworkMessage {
+      case noise(client: Int, number: Int)
+      case reply(client: Int)
+    }
+    struct State {
+      var clients = 0
+      var replies: [Int] = []
+      var network = Network<48, Message>(.unordered.losing)
+    }
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Start") { s in
+        s.clients < 8
+      } then: { s in
+        s.clients += 1
+        for number in 0..<5 { s.network.send(.noise(client: s.clients, number: number)) }
+        if s.clients == 1 || s.clients == 8 { s.network.send(.reply(client: s.clients)) }
+      }
+      On("Count", \.network, Message.reply) { s, _ in s.replies.append(0) }
+      Action("Lose", losing: \.network)
+    }
+    var properties: Properties<State> { Always("one reply") { s in s.replies.count < 2 } }
+  }
+
+  /// The shortest violation needs a duplicate, and an ordinary search would have to try all ways of losing the noise.
+  @Test func aDeepViolationWithoutDuplicatesIsFound() throws {
+    let result = try check(try Model("", Tally()).lowered(), seed: 0)
+    let actions = try #require(result.counterexample).steps.compactMap(\.action)
+    #expect(actions.sorted() == ["Count", "Count"] + Array(repeating: "Start", count: 8))
+  }
+
   /// Each node counts up by asking its neighbour, which ignores a request that is older than one that it has seen.
   private struct Ring<Name: Hashable>: Specification {
     enum Message: NetworkMessage {

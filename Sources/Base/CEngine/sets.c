@@ -2,11 +2,12 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include "pool.h"
 
 enum { MAX_WIDTH = CE_SET_ELEMENT_BYTES / 8, MASK_WIDTH = CE_SET_ELEMENT_COUNT / 64, SLOT_BITS = 11 };
-enum { FIRST_ENTRY_BITS = 6, LAST_ENTRY_BITS = 18, UNKNOWN = -1 };
+enum { FIRST_ENTRY_BITS = 6, LAST_ENTRY_BITS = 20, UNKNOWN = -1 };
 
 typedef struct {
   uint64_t mask[MASK_WIDTH];
@@ -35,17 +36,26 @@ struct ce_set_table {
 
 static const uint64_t factor = 0x9E3779B97F4A7C15;
 
+static entry *make_entries(size_t size) {
+  const size_t hugePage = 2 << 20;
+  entry *entries = aligned_alloc(size < hugePage ? sizeof(entry) : hugePage, size);
+  if (entries == NULL) return NULL;
+#ifdef MADV_HUGEPAGE
+  if (size >= hugePage) madvise(entries, size, MADV_HUGEPAGE);
+#endif
+  return memset(entries, 0, size);
+}
+
 static void replace_entries(ce_set_table *table, int bits) {
   free(table->entries);
-  table->entries = aligned_alloc(sizeof(entry), sizeof(entry) << bits);
-  if (table->entries != NULL) memset(table->entries, 0, sizeof(entry) << bits);
+  table->entries = make_entries(sizeof(entry) << bits);
   table->entryBits = bits;
   table->misses = 0;
   table->releaseCount = ce_release_count(ce_shared_pool());
 }
 
 ce_set_table *ce_make_set_table(ptrdiff_t size, ptrdiff_t stride, ce_element_cleaner clean, const void *context) {
-  ce_set_table *table = calloc(1, sizeof *table);
+  ce_set_table *table = size > 0 && size <= CE_SET_ELEMENT_BYTES ? calloc(1, sizeof *table) : NULL;
   if (table == NULL) return NULL;
   table->size = size;
   table->stride = stride;

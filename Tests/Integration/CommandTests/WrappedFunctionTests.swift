@@ -33,6 +33,35 @@ import Testing
     }
     """
 
+  /// Unoptimised code asks for the metadata of these types at every call. They differ only in their last argument.
+  private static let generics: String = """
+    import DistCheckSwift
+
+    struct Pair<First, Second> { var first: First, second: Second }
+
+    func strides<First, Second>(_: First.Type, _: Second.Type) -> [Int] {
+      [MemoryLayout<Pair<First, Second>>.stride, MemoryLayout<Second?>.size, MemoryLayout<InlineArray<3, Second>>.size]
+    }
+
+    struct Sizes: Specification {
+      struct State: Variables { var count = 0 }
+      var actions: Actions<State> { Action("Count") { s in s.count = (s.count + 1) % 100 } }
+      var properties: Properties<State> {
+        Always("sizes") { _ in
+          strides(Int8.self, Int8.self) == [2, 2, 3] && strides(Int8.self, Int32.self) == [8, 5, 12]
+        }
+      }
+      static var models: Models { Model("sizes", Sizes()).expects(.holds, distinctStates: 100) }
+    }
+    """
+
+  @Test func rememberedMetadataIsThatOfTheRuntime() async throws {
+    let workspace = try Workspace()
+    try workspace.write("sizes.swift", Self.generics)
+    let outcome = try await workspace.run("sizes.swift", "--optimize", "never")
+    #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
+  }
+
   @Test func ourHasherAgreesWithTheStandardLibrary() async throws {
     let workspace = try Workspace()
     try workspace.write("names.swift", Self.specification)

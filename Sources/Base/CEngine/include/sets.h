@@ -17,13 +17,13 @@ typedef struct ce_set_table ce_set_table;
 /// Makes the bytes of an element canonical.
 typedef void (*ce_element_cleaner)(const void *context, void *element);
 
-/// Creates a table for elements of 1 to `CE_SET_ELEMENT_BYTES` bytes. Returns NULL if memory runs out.
+/// Returns NULL unless an element has 1 to `CE_SET_ELEMENT_BYTES` bytes, or if memory runs out.
 ce_set_table *ce_make_set_table(ptrdiff_t size, ptrdiff_t stride, ce_element_cleaner clean, const void *context);
 
 void ce_free_set_table(ce_set_table *table);
 
 /// The place for the number of a set that is not empty. It holds 0 if the number is not known, and the caller should then
-/// fill it in. Returns NULL once the table has met more than `CE_SET_ELEMENT_COUNT` different elements.
+/// fill it in. Returns NULL if there is no table, or once it has met more than `CE_SET_ELEMENT_COUNT` different elements.
 ///
 /// `bitmap` has a bit for each occupied slot of `elements`. Only its first `count` set bits are used.
 uint64_t *ce_find_set(ce_set_table *table, const void *elements, const uint64_t *bitmap, ptrdiff_t count);

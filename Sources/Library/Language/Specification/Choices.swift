@@ -57,6 +57,12 @@ func inRepeatableOrder<Element>(_ elements: [Element]) -> [Element] {
 func sortByContent(_ elements: UnsafeMutableRawPointer, count: Int, _ type: Any.Type) {
   let cache = ValueCache.current
   let codec = cache.codec(of: type)
+  guard !codec.hasPooledFields else { return sort(elements, count: count, codec, cache) }
+
+  cache.plainType(codec).sort(elements, size: count * codec.stride) { sort(elements, count: count, codec, cache) }
+}
+
+private func sort(_ elements: UnsafeMutableRawPointer, count: Int, _ codec: ImageCodec, _ cache: ValueCache) {
   let size = count * codec.stride
   // A key is an index and then an image. Keys are compared from their ends.
   let keySize = 8 + (codec.size + 7) / 8 * 8

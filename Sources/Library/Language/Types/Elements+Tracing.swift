@@ -13,7 +13,7 @@ extension Elements {
   }
 
   /// The elements must be sorted by their bytes.
-  @inlinable
+  @inlinable @inline(__always)
   func has(_ element: Element) -> Bool {
     Self.canBeSplit ? withUnsafePointer(to: self) { Self.has(element, in: $0) } : position(of: element).isPresent
   }

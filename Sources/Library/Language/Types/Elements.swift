@@ -47,7 +47,8 @@ struct Elements<let capacity: Int, Element> {
   /// The caller ensures that the index is below the count.
   @inlinable
   subscript(index: Int) -> Element {
-    get { storage[index] }
+    // A call would get a copy of all the elements.
+    @inline(__always) get { storage[index] }
     set { put(newValue, at: index) }
   }
 

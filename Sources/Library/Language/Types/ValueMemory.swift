@@ -2,7 +2,8 @@
 // an enum. For these values, `withUnsafeBytes(of:)` and `withUnsafePointer(to:)` give an undefined address, and so an
 // undefined buffer count. The library therefore avoids those functions for types that the user chooses.
 
-@inlinable
+/// The library calls this without knowing `T`. Unless it is inlined, each call looks up the metadata of its result.
+@inlinable @inline(__always)
 package func withMemory<T, Result, Failure: Error>(
   of value: T, _ body: (UnsafePointer<T>) throws(Failure) -> Result
 ) throws(Failure) -> Result {

@@ -117,8 +117,8 @@ final class TableCoder<Values: Collection>: CollectionCoder<Values> {
     guard isReadable, !cache.isCareful else { return super.encode(table, cache) }
     let storage = TableStorage(at: table.load(as: UnsafeRawPointer.self))
     let codec = codecs[0].unsafelyUnwrapped
-    guard isSet, storage.count > 0, !codec.hasPooledFields, (1...Int(CE_SET_ELEMENT_BYTES)).contains(codec.size),
-      let known = ce_find_set(cache.setTable(for: codec), storage.keys, storage.bitmap(isSet: true), storage.count)
+    guard isSet, storage.count > 0, !codec.hasPooledFields,
+      let known = ce_find_set(cache.plainType(codec).sets, storage.keys, storage.bitmap(isSet: true), storage.count)
     else { return encode(storage, cache) }
 
     if known.pointee == 0 { known.pointee = encode(storage, cache) }

@@ -32,7 +32,7 @@ struct ValueCache {
     var runningTest: Unmanaged<RepetitionTest>?
     var acceptsConstants: Bool = false
     var footprints: FootprintTable?
-    let setTables: FlatList<(codec: UnsafeMutableRawPointer, table: OpaquePointer?)> = FlatList()
+    let plainTypes: FlatList<PlainType> = FlatList()
   }
 
   private let storage: UnsafeMutablePointer<Storage>
@@ -49,8 +49,8 @@ struct ValueCache {
       cache.destroyValues()
       cache.storage.pointee.codecs.deallocate()
       cache.storage.pointee.footprints?.deallocate()
-      for entry in cache.storage.pointee.setTables.elements { ce_free_set_table(entry.table) }
-      cache.storage.pointee.setTables.deallocate()
+      for type in cache.storage.pointee.plainTypes.elements { type.deallocate() }
+      cache.storage.pointee.plainTypes.deallocate()
       cache.storage.deallocate()
     }
     return UnsafeMutableRawPointer(storage)
@@ -122,15 +122,12 @@ struct ValueCache {
     return table
   }
 
-  /// The thread's table for the sets of a type without pooled fields; see `sets.h`.
-  func setTable(for element: ImageCodec) -> OpaquePointer? {
-    let tables = storage.pointee.setTables
-    for entry in tables.elements where entry.codec == element.address { return entry.table }
-
-    let table = ce_make_set_table(
-      element.size, element.stride, { ImageCodec(at: $0!).unusedBytes?.clearAll($1!) }, element.address)
-    tables.append((element.address, table))
-    return table
+  /// The codec's type must have no pooled fields.
+  func plainType(_ codec: ImageCodec) -> PlainType {
+    let types = storage.pointee.plainTypes
+    for type in types.elements where type.codec == codec.address { return type }
+    types.append(PlainType(codec))
+    return types.base[types.count - 1]
   }
 
   // MARK: Values
