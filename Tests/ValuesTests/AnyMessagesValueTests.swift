@@ -34,8 +34,8 @@ import Testing
     #expect(completed >= 2)
   }
 
-  /// A server counts replies without asking who has sent them. Each client floods the network, and only the first and
-  /// the last reply.
+  /// A server counts replies without asking who has sent them. Only the first and the last client reply, and the
+  /// others fill the network.
   private struct Tally: Specification {
     enum Message: NetworkMessage {
       case noise(client: Int, number: Int)
@@ -50,11 +50,11 @@ import Testing
     var initial: Initial<State> { State() }
     var actions: Actions<State> {
       Action("Start") { s in
-        s.clients < 8
+        s.clients < 22
       } then: { s in
         s.clients += 1
-        for number in 0..<5 { s.network.send(.noise(client: s.clients, number: number)) }
-        if s.clients == 1 || s.clients == 8 { s.network.send(.reply(client: s.clients)) }
+        for number in 0..<2 where s.clients > 1 { s.network.send(.noise(client: s.clients, number: number)) }
+        if s.clients == 1 || s.clients == 22 { s.network.send(.reply(client: s.clients)) }
       }
       On("Count", \.network, Message.reply) { s, _ in s.replies.append(0) }
       Action("Lose", losing: \.network)
@@ -66,7 +66,7 @@ import Testing
   @Test func aDeepViolationWithoutDuplicatesIsFound() throws {
     let result = try check(try Model("", Tally()).lowered(), seed: 0)
     let actions = try #require(result.counterexample).steps.compactMap(\.action)
-    #expect(actions.sorted() == ["Count", "Count"] + Array(repeating: "Start", count: 8))
+    #expect(actions.sorted() == ["Count", "Count"] + Array(repeating: "Start", count: 22))
   }
 
   /// Each node counts up by asking its neighbour, which ignores a request that is older than one that it has seen.
