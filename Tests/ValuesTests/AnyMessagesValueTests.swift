@@ -69,6 +69,39 @@ import Testing
     #expect(actions.sorted() == ["Count", "Count"] + Array(repeating: "Start", count: 22))
   }
 
+  /// Heartbeats can fill the network in millions of ways, none of which includes another.
+  private struct Heartbeats: Specification {
+    enum Message: NetworkMessage {
+      case beat(client: Int)
+      case pay
+    }
+    struct State {
+      var isSent = false
+      var payments: [Int] = []
+      var network = Network<8, Message>(.unordered)
+    }
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Beat", for: 0..<20) { s, client in s.network.send(.beat(client: client)) }
+      // This soon overflows the network, which ends the ordinary search.
+      Action("Burst") { s in for _ in 0..<8 { s.network.send(.beat(client: 0)) } }
+      Action("Pay") { s in
+        !s.isSent
+      } then: { s in
+        s.isSent = true
+        s.network.send(.pay)
+      }
+      On("Charge", \.network, Message.pay) { s in s.payments.append(1) }
+    }
+    var properties: Properties<State> { Always("paid once") { s in s.payments.count < 2 } }
+  }
+
+  @Test func theSearchForAnotherViolationEnds() throws {
+    let result = try check(try Model("", Heartbeats()).lowered(), seed: 0)
+    #expect(result.verdict == .inconclusive && result.remarks.contains { $0.text.contains("needs a duplicate of pay") })
+  }
+
   /// Each node counts up by asking its neighbour, which ignores a request that is older than one that it has seen.
   private struct Ring<Name: Hashable>: Specification {
     enum Message: NetworkMessage {

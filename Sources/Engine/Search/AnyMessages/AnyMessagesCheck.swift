@@ -119,11 +119,11 @@ final class AnyMessagesCheck {
   }
 
   private func confirmRemaining(by plainSearch: SearchFunction) {
-    let deadline = setup.bounds.timeout.map { start + $0 }
     for (index, findings) in unconfirmed.sorted(by: { $0.key < $1.key })
     where result.fault == nil && result.violated.isEmpty && !control.pointee.isStopped {
+      let time = setup.bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
       let trace = confirmation.trace(
-        like: findings[0].finding, deciding: index, setup, until: deadline, by: plainSearch)
+        like: findings[0].finding, deciding: index, setup, within: time, by: plainSearch)
       if let trace { settle(index, by: trace) }
     }
   }
@@ -175,7 +175,8 @@ final class AnyMessagesCheck {
     part == .constraint
       ? "it depends on the messages in flight; a constraint may only put an upper bound on the network's count"
       : "it reads or removes messages in flight; an action may only receive a message, send messages, "
-        + "and skip sending a message if it is already in flight or the network is full"
+        + "and skip sending a message if it is already in flight or the network is full; "
+        + "see distcheck help any-messages"
   }
 
   private func fault(of finding: SaturationFinding) -> CheckResult.Fault? {

@@ -27,13 +27,9 @@ struct Confirmation {
   /// longer path would need no duplicates.
   func trace(
     like finding: SaturationFinding, deciding property: Int, _ setup: SearchSetup,
-    until deadline: ContinuousClock.Instant?,
+    within time: Duration?,
     by plainSearch: SearchFunction
   ) -> Trace? {
-    let memory = max(0, setup.bounds.memory - search.byteCount)
-    let maximal = MaximalStateSearch(finding: finding, interpreter: interpreter, control: control)
-    if let path = maximal.path(within: memory) { return try? Trace(path, of: system) }
-
     var plain = system
     plain.reductions.erasure = nil
     plain.mayStop = { _ in true }
@@ -43,9 +39,14 @@ struct Confirmation {
     }
 
     // One thread, so that the state limit cuts the search at the same place in every run.
-    let time = deadline.map { max(.milliseconds(1), $0 - .now) }
-    let bounds = Bounds(maxStates: 1_000_000, timeout: time, memory: memory)
-    return plainSearch(plain, bounds, 1).properties[0].trace.flatMap { try? Trace($0.path, of: system) }
+    let bounds = Bounds(maxStates: 1_000_000, timeout: time, memory: max(0, setup.bounds.memory - search.byteCount))
+    let ordinary = plainSearch(plain, bounds, 1)
+    var path = ordinary.properties[0].trace?.path
+    if path == nil && !ordinary.isComplete {
+      path = MaximalStateSearch(finding: finding, interpreter: interpreter, control: control).path(
+        within: bounds.memory)
+    }
+    return path.flatMap { try? Trace($0, of: system) }
   }
 
   func obstacle(to finding: SaturationFinding) -> String {
@@ -62,7 +63,7 @@ struct Confirmation {
         + "use .unordered.losing.duplicating to get a trace"
     }
     return
-      "the execution could not be replayed; it may need more messages in flight than the network's capacity or a guard allows"
+      "the execution could not be replayed; to get a trace, try raising the network's capacity, or a guard's bound on its count"
   }
 
   private var isBudgeted: Bool {

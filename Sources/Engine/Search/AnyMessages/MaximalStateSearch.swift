@@ -13,6 +13,8 @@ struct MaximalStateSearch {
   let control: UnsafeMutablePointer<SearchControl>
 
   private static let stateLimit: Int = 250_000
+  /// A protocol that resends can have any number of incomparable states with one core, and comparing them all is slow.
+  private static let maxStatesPerCore: Int = 32
 
   /// The messages of the states that were kept, as sorted hashes, by the hash of their core.
   private typealias Kept = [UInt64: [[UInt64]]]
@@ -60,6 +62,7 @@ struct MaximalStateSearch {
     guard !kept[core, default: []].contains(where: { Self.includes($0, messages) }) else { return false }
 
     kept[core, default: []].removeAll { Self.includes(messages, $0) }
+    guard kept[core, default: []].count < Self.maxStatesPerCore else { return false }
     kept[core, default: []].append(messages)
     return true
   }
