@@ -222,7 +222,6 @@ let coldModules: Set<String> = [
 /// The flags that make a debug build compile a module as a whole, which is less work than compiling it in batches.
 let wholeModuleFlags: [String] = [
   "-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo",
-  "-Xfrontend", "-enable-single-module-llvm-emission",
 ]
 
 /// These turn off the compiler's checks of its own work, which take 7% of a debug build.
@@ -254,6 +253,8 @@ func swiftSettings(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
   // Each batch of files reads its whole module again, so the batches are large.
   let isWhole = !isIncremental && target.type != .executable
   debug += isWhole ? wholeModuleFlags : ["-driver-batch-size-limit", "200"]
+  // Generating the code in one piece is less work. But CommandLine is built last, when the other cores are idle.
+  if isWhole && name != "CommandLine" { debug += ["-Xfrontend", "-enable-single-module-llvm-emission"] }
 
   var settings: [SwiftSetting] = [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))]
   // The package manager asks for an incremental build, and the compiler remarks on each whole module that it cannot do

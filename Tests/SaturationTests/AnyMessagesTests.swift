@@ -115,7 +115,7 @@ private struct Scratch: Specification {
       }
       On("Finish", \.network, .c) { s in s.y = 1 }
     }.check()
-    #expect(result.verdict == .inconclusive && result.remarks.contains { $0.text.contains("a guard allows") })
+    #expect(result.verdict == .inconclusive && result.remarks.contains { $0.text.contains("bound on its count") })
   }
 
   @Test func aModelDoesNotHoldIfNothingWasChecked() throws {
