@@ -83,7 +83,7 @@ import TestSupport
       var generator = SplitMix64(seed: seed)
       let table = TableSystem.random(
         stateCount: State.count, instanceCounts: radices.map { $0.reduce(1, *) }, using: &generator)
-      let result = agreedResult(try TableSpecification<State>(table: table).lowered(), "seed \(seed)")
+      let result = agreedResult(try TableSpecification<State>(table: table).system(), "seed \(seed)")
       expectAgreement(result, table, radices: radices, seed: seed) { values[$0] }
     }
   }

@@ -141,7 +141,7 @@ import TestSupport
       var generator = SplitMix64(seed: seed)
       var table = table(type, states: Int.random(in: 1...9, using: &generator), using: &generator)
       if hasOneWayBits { try makeBitsOneWay(type, &table, using: &generator) }
-      let system = try TableSpecification<State>(table: table).lowered()
+      let system = try TableSpecification<State>(table: table).system()
       let searches = searches.prefix(4) + changingSearches
       let results = searches.map { Checker(system, options: $0.options).check() }
       for (search, result) in zip(searches, results).dropFirst() {

@@ -1,4 +1,5 @@
 import DistCheck
+import DistCheckKernel
 import DistCheckTemporal
 import TestSupport
 
@@ -25,6 +26,13 @@ struct TableSpecification<State: Numbered>: Specification {
     self.init(
       table: TableSystem(
         stateCount: 0, initial: [], actions: [], broken: [], brokenSteps: [], goals: [], isOutside: [], mayStop: []))
+  }
+
+  /// The tables have sets, so testing their iteration orders would take longer than the search.
+  func system() throws -> TransitionSystem {
+    var system = try lowered()
+    system.findHiddenInputs = nil
+    return system
   }
 
   private func isEnabled(_ action: Int, _ state: State, _ ordinal: Int) -> Bool {

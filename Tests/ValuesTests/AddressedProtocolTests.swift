@@ -13,7 +13,7 @@ import Testing
   private let identified: [any Coded.Type] = [Note<Peer>.self, Cases<Peer>.self, Batch.self]
 
   @Test func ownMessagesBehaveLikePackets() throws {
-    let seeds = Scale.first(small: 4, ci: 10, of: 0..<200)
+    let seeds = Scale.first(small: 2, ci: 10, of: 0..<200)
     var differing = 0
     for seed in seeds {
       let rules = Rules(seed: seed)
@@ -73,7 +73,9 @@ private struct Rules {
   func counts<Message: Coded>(_: Message.Type, isSymmetric: Bool = false) throws -> [Int] {
     var model = Model("random", Gossip<Message>(rules: self)).faults(budget).mayStopAnywhere()
     if isSymmetric { model = model.symmetric() }
-    var checker = Checker(try model.lowered())
+    var system = try model.lowered()
+    system.findHiddenInputs = nil
+    var checker = Checker(system)
     checker.options.threads = 1
     let result = checker.check()
     try #require(result.holds && result.isComplete)

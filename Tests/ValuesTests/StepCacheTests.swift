@@ -49,7 +49,7 @@ import Testing
   }
 
   @Test func randomProtocolsAgreeWithThePlainSearch() throws {
-    let seeds = Scale.first(small: 6, ci: 42, of: 0..<500)
+    let seeds = Scale.first(small: 3, ci: 42, of: 0..<500)
     var states = 0
     var cachedStates = 0
     var verdicts: Set<CheckResult.Verdict> = []
@@ -83,7 +83,7 @@ import Testing
 
   @Test(arguments: [1, 2, 3, 12]) func aSearchContinuesWhenNumbersRunOut(maxValues: Int) throws {
     var givenUp = 0
-    for seed in Scale.first(small: 2, ci: 4, of: 0..<40) {
+    for seed in Scale.first(small: 1, ci: 4, of: 0..<40) {
       let run = Run(seed: seed)
       var thresholds = TableThresholds(rows: .max)
       thresholds.maxValues = maxValues

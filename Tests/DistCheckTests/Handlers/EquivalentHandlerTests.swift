@@ -23,7 +23,9 @@ import Testing
   private func search(_ design: HandlerDesign, _ form: HandlerDesign.Form) throws -> CheckResult {
     let model = HandlerSpecification(design: design, form: form).model
     if design.kind == .name && design.reference == .scenario { return try check(model) }
-    return Checker(try model.lowered(), options: SearchOptions(threads: 1)).check()
+    var system = try model.lowered()
+    system.findHiddenInputs = nil
+    return Checker(system, options: SearchOptions(threads: 1)).check()
   }
 
   private func outcome(of result: CheckResult) -> Outcome {

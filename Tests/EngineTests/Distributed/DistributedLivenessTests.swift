@@ -43,7 +43,7 @@ import Testing
         Narrow.self, states: Int.random(in: 1...9, using: &generator), using: &generator)
       if table.initial.allSatisfy({ table.isOutside[$0] }) { continue }
       let found = try compare(
-        "seed \(seed)", .random(using: &generator), TableSpecification<Narrow>(table: table).lowered)
+        "seed \(seed)", .random(using: &generator), TableSpecification<Narrow>(table: table).system)
       for (property, outcome) in zip(table.temporal, found) {
         let graph = LivenessGraph(table, property, radices: TableSpecification<Narrow>.radices)
         #expect((LivenessReference(graph, property.formula).shortest() == nil) == (outcome == nil), "seed \(seed)")
@@ -60,7 +60,7 @@ import Testing
       let table = LivenessDifferentialTests().table(Narrow.self, states: 9, using: &generator)
       var ranks = Ranks.random(using: &generator)
       ranks.bounds.maxDepth = 1 + seed % 3
-      outcomes += try compare("seed \(seed)", ranks, TableSpecification<Narrow>(table: table).lowered)
+      outcomes += try compare("seed \(seed)", ranks, TableSpecification<Narrow>(table: table).system)
     }
     if !Scale.isSmall { #expect(Set(outcomes).count == 3) }
   }
