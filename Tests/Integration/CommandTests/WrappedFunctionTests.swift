@@ -4,6 +4,7 @@ import Testing
 @Suite(.timed) struct WrappedFunctionTests {
   /// The standard library builds these sets from the stored states, and the optimised code searches them with our
   /// hasher. If the two disagreed, the code would insert an element twice. Each subset of the names is one state.
+  /// The names are both short and long, so a string whose references were counted wrongly would be freed too early.
   private static let specification: String = """
     import DistCheckSwift
 

@@ -16,7 +16,8 @@ extension SpecificationCompiler {
     let code = ColdCode(splitting: prepared, use: Self.use)
     async let cold = translate(code.cold ?? "", named: "cold", by: optimizer, Self.withoutOptimizer, in: work)
 
-    guard let output = try await translate(code.hot, by: optimizer, Self.firstStage, in: work),
+    let hot = dialect.contains(.swiftValues) ? ShortStrings.inliningTests(in: code.hot) : code.hot
+    guard let output = try await translate(hot, by: optimizer, Self.firstStage, in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
     let module = TracedModule(CopyRemoval.apply(to: inlined), isInstrumented: !omittedStages.contains(.tracing))
