@@ -122,8 +122,7 @@ final class AnyMessagesCheck {
     for (index, findings) in unconfirmed.sorted(by: { $0.key < $1.key })
     where result.fault == nil && result.violated.isEmpty && !control.pointee.isStopped {
       let time = setup.bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
-      let trace = confirmation.trace(
-        like: findings[0].finding, deciding: index, setup, within: time, by: plainSearch)
+      let trace = confirmation.trace(like: findings[0].finding, deciding: index, setup, within: time, by: plainSearch)
       if let trace { settle(index, by: trace) }
     }
   }

@@ -26,8 +26,7 @@ struct Confirmation {
   /// A saturated search finds the shortest paths first. Those paths often rely on duplicated messages, even when a
   /// longer path would need no duplicates.
   func trace(
-    like finding: SaturationFinding, deciding property: Int, _ setup: SearchSetup,
-    within time: Duration?,
+    like finding: SaturationFinding, deciding property: Int, _ setup: SearchSetup, within time: Duration?,
     by plainSearch: SearchFunction
   ) -> Trace? {
     var plain = system
@@ -43,8 +42,8 @@ struct Confirmation {
     let ordinary = plainSearch(plain, bounds, 1)
     var path = ordinary.properties[0].trace?.path
     if path == nil && !ordinary.isComplete {
-      path = MaximalStateSearch(finding: finding, interpreter: interpreter, control: control).path(
-        within: bounds.memory)
+      let deeper = MaximalStateSearch(finding: finding, interpreter: interpreter, control: control)
+      path = deeper.path(within: bounds.memory)
     }
     return path.flatMap { try? Trace($0, of: system) }
   }

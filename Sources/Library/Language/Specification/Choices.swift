@@ -57,7 +57,7 @@ func inRepeatableOrder<Element>(_ elements: [Element]) -> [Element] {
 func sortByContent(_ elements: UnsafeMutableRawPointer, count: Int, _ type: Any.Type) {
   let cache = ValueCache.current
   let codec = cache.codec(of: type)
-  guard !codec.hasPooledFields else { return sort(elements, count: count, codec, cache) }
+  guard !codec.hasPooledFields, !cache.isCareful else { return sort(elements, count: count, codec, cache) }
 
   cache.plainType(codec).sort(elements, size: count * codec.stride) { sort(elements, count: count, codec, cache) }
 }
