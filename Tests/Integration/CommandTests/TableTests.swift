@@ -115,6 +115,13 @@ import Testing
         var load = Node.Map<Load>(0)
         var used = ValueSet<9, Node>(), ones = Bag<9, Node>()
       }
+      // A short search would otherwise add a new element in every block, and the cache would serve none of them.
+      var start: State {
+        var s = State()
+        for n in Node.all where forbidden >= 0 { s.used.insert(n); s.ones.insert(n) }
+        return s
+      }
+      var initial: Initial<State> { start }
       var interchangeable: Interchangeable { Node.self }
       var actions: Actions<State> {
         for value in 1...24 {
