@@ -1,52 +1,68 @@
+import DistCheckRuntime
+
 /// The content and the iteration order of a set, or of the keys of a dictionary. Elements are known by their hashes.
 struct HashTable {
   /// In a table of up to this many elements, the test puts each element in each position.
-  static var smallCount: Int { 8 }
+  static var smallCount: Int { Hashes.count }
 
   let elementType: Any.Type
   /// A copy of a table has the same seed, and therefore nearly the same order.
   let seed: Int
   let count: Int
-  /// The elements in their iteration order. Of a larger table, it has only the first.
-  let order: [Int]
-  /// The elements of a small table, sorted. It is empty for a larger table.
-  let elements: [Int]
+  /// The hash of the first element.
+  let first: Int
+  /// A hash of the type and the count, and in a small table also of the elements, whatever their order.
+  private(set) var content: UInt64
+  /// A bit for each element of a small table, which says in which position it is.
+  private(set) var positions: UInt64 = 0
+  /// The bits that `positions` should take. Elements with equal hashes stay together, so they only have to come first.
+  private(set) var allPositions: UInt64 = 0
+  /// Whether the table is small, and all its elements have the same hash.
+  private(set) var hasOneHash: Bool = false
+
+  fileprivate typealias Hashes = InlineArray<8, Int>
 
   /// Reads the storage of a set or a dictionary. Returns nil if it has too few elements to have an order.
   init?(_ storage: UnsafeRawPointer) {
-    count = TableStorage(at: storage).count
+    let table = TableStorage(at: storage)
+    count = table.count
     guard count > 1 else { return nil }
 
     let metadata = storage.load(as: UnsafePointer<UnsafeRawPointer>.self)
     let kind = metadata[1] == Storage.ofSets.superclass ? Storage.ofSets : Storage.ofDictionaries
-    elementType = unsafeBitCast(metadata[kind.elementTypeIndex], to: Any.Type.self)
+    let type = metadata[kind.elementTypeIndex]
+    elementType = unsafeBitCast(type, to: Any.Type.self)
     guard let hashable = elementType as? any Hashable.Type else { return nil }
 
     let isSmall = count <= Self.smallCount
-    order = hashable.hashes(in: storage, isSet: kind.isSet, count: isSmall ? count : 1)
-    seed = TableStorage(at: storage).seed
-    elements = isSmall ? order.sorted() : []
+    let order = hashable.hashes(in: table, isSet: kind.isSet, count: isSmall ? count : 1)
+    seed = table.seed
+    first = order[0]
+    content = mix(hash(Int(bitPattern: type).word), count.word)
+    if isSmall { measure(order) }
+  }
+
+  private mutating func measure(_ order: Hashes) {
+    // Bit 0 of a row for each distinct element. An element's row is its rank among the hashes.
+    var rows: UInt64 = 0
+    var sum: UInt64 = 0
+    for position in 0..<count {
+      var rank = 0
+      for other in 0..<count where order[other] < order[position] { rank += 1 }
+      let row: UInt64 = 1 << UInt64(rank * Self.smallCount)
+      rows |= row
+      positions |= row << UInt64(position)
+      sum &+= hash(order[position].word)
+    }
+
+    let wholeRow: UInt64 = 1 << UInt64(count) - 1
+    allPositions = rows.nonzeroBitCount == count ? rows * wholeRow : rows
+    hasOneHash = rows.nonzeroBitCount == 1
+    content = mix(content, sum)
   }
 
   /// Whether the table is a copy of one that was not reordered. In a search, a seed is the logarithm of the table's size.
   var hasFixedSeed: Bool { (0..<64).contains(seed) }
-
-  /// A bit for each element of a small table, which says in which position it is.
-  var positions: UInt64 {
-    order.indices.reduce(0) { bits, position in
-      bits | (elements.firstIndex(of: order[position]).map { Self.bit(element: $0, position: position) } ?? 0)
-    }
-  }
-
-  /// The bits that `positions` should take. Elements with equal hashes stay together, so they only have to come first.
-  var allPositions: UInt64 {
-    let distinct = elements.indices.filter { $0 == 0 || elements[$0] != elements[$0 - 1] }
-    return (0..<(distinct.count == elements.count ? elements.count : 1)).reduce(0) { bits, position in
-      distinct.reduce(bits) { $0 | Self.bit(element: $1, position: position) }
-    }
-  }
-
-  private static func bit(element: Int, position: Int) -> UInt64 { 1 << UInt64(element * smallCount + position) }
 
   /// The table must have just reserved its capacity, and have no elements yet.
   static func setSeed<Table>(_ seed: Int, of table: borrowing Table) {
@@ -82,11 +98,12 @@ struct HashTable {
 
 extension Hashable {
   /// The hashes of the first elements of a table with this type of element.
-  fileprivate static func hashes(in storage: UnsafeRawPointer, isSet: Bool, count: Int) -> [Int] {
-    func hashes(_ elements: some Sequence<Self>) -> [Int] { elements.prefix(count).map { $0.hashValue } }
-    return withUnsafeBytes(of: storage) { reference in
-      // The keys of a dictionary are stored apart from its values, so the type of the values does not matter.
-      isSet ? hashes(reference.load(as: Set<Self>.self)) : hashes(reference.load(as: [Self: Void].self).keys)
+  fileprivate static func hashes(in table: TableStorage, isSet: Bool, count: Int) -> HashTable.Hashes {
+    var hashes = HashTable.Hashes(repeating: 0)
+    let elements = table.keys.assumingMemoryBound(to: Self.self)
+    table.forEachBucket(isSet: isSet) { bucket, position in
+      if position < count { hashes[position] = elements[bucket].hashValue }
     }
+    return hashes
   }
 }

@@ -25,22 +25,21 @@ struct OrderCoverage {
 
   /// Adds the tables of a round, in the order of their creation.
   mutating func add(_ tables: [HashTable]) {
-    var seeds: [UInt64: [Int]] = [:]
-    var updated: [Key: Progress] = [:]
+    var seen = Set<UInt64>(minimumCapacity: tables.count)
+    var counts = [UInt64: Int](minimumCapacity: tables.count)
+    var updated = [Key: Progress](minimumCapacity: tables.count)
 
     for table in tables {
-      let outline = mix(ObjectIdentifier(table.elementType).hashValue.word, table.count.word)
-      let content = table.elements.reduce(outline) { mix($0, $1.word) }
-      let earlier = seeds[content] ?? []
-      if earlier.contains(table.seed) { continue }
-      seeds[content] = earlier + [table.seed]
+      guard seen.insert(mix(table.content, table.seed.word)).inserted else { continue }
+      let occurrence: Int = counts[table.content] ?? 0
+      counts[table.content] = occurrence + 1
 
-      let key = Key(content: content, occurrence: earlier.count)
+      let key = Key(content: table.content, occurrence: occurrence)
       guard var own = roundCount == 0 ? Progress(table: table, waiting: table.allPositions) : progress[key] else {
         continue
       }
-      if own.waiting != 0 { own.waiting &= ~table.positions }
-      own.history = mix(own.history &+ 1, table.order[0].word)
+      own.waiting &= ~table.positions
+      own.history = mix(own.history &+ 1, table.first.word)
       updated[key] = own
     }
 
@@ -56,9 +55,8 @@ struct OrderCoverage {
     if let unfinished { return unfinished.table }
 
     var histories: Set<UInt64> = []
-    return progress.first { key, own in
-      let hasOneHash = own.table.elements.count > 1 && own.table.elements.first == own.table.elements.last
-      return !hasOneHash && !histories.insert(mix(key.content, own.history)).inserted
-    }?.value.table
+    return progress.values.first {
+      !$0.table.hasOneHash && !histories.insert(mix($0.table.content, $0.history)).inserted
+    }?.table
   }
 }
