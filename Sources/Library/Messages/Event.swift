@@ -105,6 +105,8 @@ public enum Event: ReflectedCodable, Sendable {
     package var needsNoGuardFilter: Bool = false
     /// Whether an optimised build would hardly be faster.
     package var hardlyRunsCode: Bool = false
+    /// Whether the search has finished, and a test of limited size is all that remains.
+    package var isNearlyDone: Bool = false
     /// The reductions that could help, as an array of `Suggestion`. A long search sends them once.
     package var suggestions: JSON?
     /// Names a field that seems to grow without bound.

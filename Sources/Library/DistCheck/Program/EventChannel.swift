@@ -112,6 +112,17 @@ final class EventChannel: Sendable {
     send(.searched(event))
   }
 
+  /// Says that a search has finished, and that only the test for hidden inputs is left.
+  func showLastTest(after result: CheckResult) {
+    var event = Event.SearchProgress(
+      distinctStates: result.distinctStates, generatedStates: result.generatedStates, depth: result.depth, queued: 0,
+      seconds: result.elapsed / .seconds(1), memory: result.peakMemory, property: nil,
+      activity: "testing other iteration orders")
+    event.needsNoGuardFilter = true
+    event.isNearlyDone = true
+    send(.searched(event))
+  }
+
   private func write(_ bytes: [UInt8]) {
     bytes.withUnsafeBytes { bytes in
       var done = 0

@@ -68,6 +68,7 @@ struct CheckTask: ModelTask {
       try quantities.writeMarkovModelFirst(to: file, plan)
     }
     var result = if let known = early?.result { known } else { try search(checker) }
+    if plain.hasPooledValues && result.holds { channel.showLastTest(after: result) }
     result.check { target.hiddenInputs(in: plain, $0) }
     if plan.isOn(.anyMessages) { result.remarks += remarksOnAnyMessages(plan).map { (model.location, $0) } }
     if !plan.isOn(.anyMessages) || request.analyzesSize { analyzeSize(of: &result, checker) }

@@ -48,8 +48,8 @@ final class EarlyVerdicts: Sendable {
   ///
   /// - Parameter plan: The searches that are wanted, given the models of the file.
   func run(_ plan: ([ModelRunner.Model]) -> [Search]) async {
-    let first = Trial(races ? .untilOptimized(runner.firstBuild) : .limited(Trial.briefTime), in: runner)
-    let other = Trial(.limited(races ? Trial.hopelessTime : Trial.briefTime), in: runner)
+    let first = Trial(races ? .untilOptimized(runner.firstBuild) : .limited(Patience.briefTime), in: runner)
+    let other = Trial(.limited(races ? Patience.hopelessTime : Patience.briefTime), in: runner)
     await withDiscardingTaskGroup { group in
       if races {
         group.addTask { [self] in
