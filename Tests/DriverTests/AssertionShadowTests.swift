@@ -12,7 +12,7 @@ import Testing
 
   private func shadowsAssert(in code: String) throws -> Bool {
     let file = try SpecificationFile(path: workspace.write("a.swift", "struct A: Specification {}\n" + code).path)
-    return GeneratedSource.main(for: file, build: Build(.unoptimized), importsPackage: false).contains(
+    return GeneratedSource.main(for: file, build: Build(.unoptimized), traits: "", importsPackage: false).contains(
       "public func assert(")
   }
 

@@ -41,8 +41,20 @@ package func slot(hash: UInt64, of count: Int) -> Int {
   Int(truncatingIfNeeded: hash.multipliedFullWidth(by: UInt64(truncatingIfNeeded: count)).high)
 }
 
-/// FNV-1a (Fowler, Noll, Vo) with 64 bits, for short inputs. Its values are stored in files, so they must not change.
+/// FNV-1a (Fowler, Noll, Vo) with 64 bits. Its values are stored in files, so they must not change.
 @inlinable
 package func fnv1a(_ bytes: some Sequence<UInt8>) -> UInt64 {
-  bytes.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+  bytes.withContiguousStorageIfAvailable(fnv1a(buffer:)) ?? Array(bytes).withUnsafeBufferPointer(fnv1a(buffer:))
+}
+
+/// A plain loop, because the command that `swift run` builds is not optimised, and hashes whole source files.
+@inlinable
+func fnv1a(buffer: UnsafeBufferPointer<UInt8>) -> UInt64 {
+  var hash: UInt64 = 0xCBF2_9CE4_8422_2325
+  var index = 0
+  while index < buffer.count {
+    hash = (hash ^ UInt64(buffer[index])) &* 0x100_0000_01B3
+    index += 1
+  }
+  return hash
 }

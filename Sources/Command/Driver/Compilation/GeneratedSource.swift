@@ -4,9 +4,10 @@ enum GeneratedSource {
   static let mainName = "distcheck-main.swift"
 
   /// The entry points. For a program, they name the specifications and their sizes.
-  static func main(for file: SpecificationFile, build: Build, importsPackage: Bool) -> String {
-    let text =
-      file.object.map { library(for: $0.name) } ?? program(for: file, build: build, importsPackage: importsPackage)
+  ///
+  /// - Parameter traits: The result of `traits(of:importsPackage:)`, which is the same for all builds.
+  static func main(for file: SpecificationFile, build: Build, traits: String, importsPackage: Bool) -> String {
+    let text = file.object.map { library(for: $0.name) } ?? program(for: file, build: build, traits: traits)
     let used = assertions.filter { file.mentions($0.name) && !file.mentions($0.declaration) }
     return text + used.map(shadow).joined() + (importsPackage ? TrapMessages.source : "")
   }
@@ -117,7 +118,7 @@ enum GeneratedSource {
     values.isEmpty ? name : "\(name)<\(values.map(String.init).joined(separator: ", "))>"
   }
 
-  private static func program(for file: SpecificationFile, build: Build, importsPackage: Bool) -> String {
+  private static func program(for file: SpecificationFile, build: Build, traits: String) -> String {
     let sizes = build.sizes
     let entries = file.specifications.map { specification in
       let any = type(specification.name, specification.sizeNames.map { _ in 1 })
@@ -145,15 +146,6 @@ enum GeneratedSource {
       return ", log: .init(\(type(mapping.name, values)).self, name: \"\(mapping.name)\", sizeNames: [\(names)])"
     }
 
-    func has(_ words: StaticString...) -> Bool { words.contains(where: file.mentions) }
-    let traits = "leavesLines: \(has(".exit()", ".break()", ".continue()")), disconnects: \(has("disconnect("))"
-    let hasSetters =
-      importsPackage || has("_modify", "didSet", "willSet", "@propertyWrapper", "dynamicMember")
-      || file.sources.contains { hasSetter($0.source) }
-    let checks = "hasSetters: \(hasSetters), asksForLines: \(has("isAt", "(at:"))"
-
-    let hiddenInputs = hiddenInputs(of: file, importsPackage: importsPackage)
-
     let isResized = file.specifications.contains { $0.name == sizes?.type }
     var models = isResized ? modelInitializer("self.init(name, generic: specification, file: file, line: line)") : ""
     if file.mapping != nil {
@@ -165,12 +157,24 @@ enum GeneratedSource {
     return """
       import DistCheck
       @main enum CheckedSpecificationMain {
-        static func main() { SpecificationProgram.declare(\(traits)); SpecificationProgram.declare(\(checks))\(hiddenInputs)
+        static func main() { \(traits)
           SpecificationProgram.run([
       \((entries + others).joined())  ]\(log ?? "")) }
       }
       \(lists.joined())
       """ + models
+  }
+
+  /// The statements that tell the program what its sources contain.
+  static func traits(of file: SpecificationFile, importsPackage: Bool) -> String {
+    func has(_ words: StaticString...) -> Bool { words.contains(where: file.mentions) }
+    let calls = "leavesLines: \(has(".exit()", ".break()", ".continue()")), disconnects: \(has("disconnect("))"
+    let hasSetters =
+      importsPackage || has("_modify", "didSet", "willSet", "@propertyWrapper", "dynamicMember")
+      || file.sources.contains { hasSetter($0.source) }
+    let checks = "hasSetters: \(hasSetters), asksForLines: \(has("isAt", "(at:"))"
+    return "SpecificationProgram.declare(\(calls)); SpecificationProgram.declare(\(checks))"
+      + hiddenInputs(of: file, importsPackage: importsPackage)
   }
 
   /// The statements that tell the program which hidden inputs to test for. An imported module can have all of them.

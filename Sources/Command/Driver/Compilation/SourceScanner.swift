@@ -24,7 +24,7 @@ struct SourceScanner {
   func text(_ range: Range<Int>) -> String { String(decoding: bytes[range], as: UTF8.self) }
 
   func isWord(_ token: Token?, _ word: StaticString) -> Bool {
-    guard case .word(let range)? = token else { return false }
+    guard case .word(let range)? = token, range.count == word.utf8CodeUnitCount else { return false }
     return word.withUTF8Buffer { bytes[range].elementsEqual($0) }
   }
 
@@ -64,6 +64,7 @@ struct SourceScanner {
   private func starts(_ text: StaticString) -> Bool { text.withUTF8Buffer { bytes[offset...].starts(with: $0) } }
 
   private mutating func skipComment() -> Bool {
+    guard bytes[offset] == UInt8(ascii: "/") else { return false }
     if starts("//") {
       while offset < bytes.count, bytes[offset] != 10, bytes[offset] != 13 { offset += 1 }
       return true

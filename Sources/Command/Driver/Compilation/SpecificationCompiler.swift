@@ -1,6 +1,7 @@
 import DistCheckReporting
 import DistCheckSystem
 import Foundation
+import Synchronization
 
 /// Turns one specification file into programs, or finds them in the cache. It prints no diagnostics.
 struct SpecificationCompiler: Sendable {
@@ -19,6 +20,9 @@ struct SpecificationCompiler: Sendable {
   /// take a very long time.
   private var limitsTypeChecker = true
   private(set) var dialect: Dialect = []
+  /// Every lookup in the cache needs these parts of the generated source, and scanning for them is slow.
+  private let traits: LazyText = LazyText()
+  private let omissionOfLemmas: LazyText = LazyText()
 
   struct Outcome: Sendable {
     var program: Result<URL, CommandError>
@@ -207,8 +211,10 @@ struct SpecificationCompiler: Sendable {
   // MARK: The cache key
 
   func main(_ build: Build) -> String {
-    GeneratedSource.main(for: file, build: build, importsPackage: !modules.isEmpty)
-      + (build.kind == .unoptimized ? "" : GeneratedSource.omissionOfLemmas(in: file))
+    let importsPackage = !modules.isEmpty
+    let traits = traits.value { GeneratedSource.traits(of: file, importsPackage: importsPackage) }
+    return GeneratedSource.main(for: file, build: build, traits: traits, importsPackage: importsPackage)
+      + (build.kind == .unoptimized ? "" : omissionOfLemmas.value { GeneratedSource.omissionOfLemmas(in: file) })
       + UnboundedNetworks.declarations(for: file, capacity: build.networkCapacity)
   }
 
@@ -418,5 +424,18 @@ struct SpecificationCompiler: Sendable {
     async let mismatch = toolchain.mismatch
     guard try await run(toolchain.compiler, arguments, in: work).isSuccess, await mismatch == nil else { return nil }
     return try cache.add(work, inputs: sharedLibraryInputs)
+  }
+}
+
+/// A text that is computed on first use, and shared by all copies of a compiler.
+private final class LazyText: Sendable {
+  private let text: Mutex<String?> = Mutex(nil)
+
+  func value(_ compute: () -> String) -> String {
+    text.withLock { text in
+      let value = text ?? compute()
+      text = value
+      return value
+    }
   }
 }
