@@ -93,11 +93,6 @@ extension FileResults {
     return ["Holds for any number of messages in flight, in \(names(withAnyMessages)): \(list)."]
   }
 
-  /// The indices of the searches in which all properties hold.
-  var holding: [Int] {
-    models.indices.filter { models[$0].report?.scenario == nil && models[$0].mark == .holds }
-  }
-
   private func sentence(_ text: String, _ indices: [Int]) -> [String] {
     indices.isEmpty ? [] : [indices == holding ? "\(text)." : "\(text) in \(names(indices))."]
   }

@@ -84,11 +84,14 @@ package struct FileResults {
   package let models: [Model]
   /// The properties in declaration order, including quantities that have claims. Lemmas and goals come last.
   package let properties: [PropertyResult]
+  /// The indices of the searches in which all properties hold.
+  let holding: [Int]
 
   package init(path: String, models: [Model]) {
     self.path = path
     self.models = models
     properties = Self.properties(of: models)
+    holding = models.indices.filter { models[$0].report?.scenario == nil && models[$0].mark == .holds }
   }
 
   var isAsExpected: Bool { models.allSatisfy(\.isAsExpected) }
@@ -128,9 +131,11 @@ package struct FileResults {
   /// that evidence, any difference could be the cause, even a smaller number.
   func difference(of model: Model, from holding: [Model]) -> String {
     let others = holding.filter { $0.specification == model.specification }
-    let own = model.allSettings.filter { setting in !others.contains { $0.allSettings.contains(setting) } }
-    let hasCounterpart = others.contains { other in
-      !other.hasOtherFairness && model.allSettings.filter { !other.allSettings.contains($0) } == own
+    let settings: [String] = model.allSettings
+    let otherSettings: [[String]] = others.map(\.allSettings)
+    let own = settings.filter { setting in !otherSettings.contains { $0.contains(setting) } }
+    let hasCounterpart = zip(others, otherSettings).contains { other, theirs in
+      !other.hasOtherFairness && settings.filter { !theirs.contains($0) } == own
     }
     guard own.count == 1 && hasCounterpart && !model.hasOtherFairness else { return model.name.quoted }
     // Prefer to blame a non-numeric constant, such as a flag that enables a bug. A size or a fault may merely expose
