@@ -27,11 +27,14 @@ struct Cube: Hashable {
   }
 
   var literals: [Cube] {
-    (0..<64).flatMap { (atom: UInt64) -> [Cube] in
-      let bit = 1 << atom as UInt64
-      if positive & bit != 0 { return [Cube(positive: bit)] }
-      return negative & bit != 0 ? [Cube(negative: bit)] : []
+    var literals: [Cube] = []
+    var atoms: UInt64 = positive | negative
+    while atoms != 0 {
+      let bit: UInt64 = 1 << UInt64(atoms.trailingZeroBitCount)
+      literals.append(positive & bit != 0 ? Cube(positive: bit) : Cube(negative: bit))
+      atoms ^= bit
     }
+    return literals
   }
 
   var flipped: Cube { Cube(positive: negative, negative: positive) }

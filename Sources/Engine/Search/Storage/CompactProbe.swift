@@ -101,7 +101,7 @@ struct CompactProbe: NumberedProbe {
 
   /// Calls the body with every entry in a range of slots, and with a function that restores its state.
   func forEachState(slots range: Range<Int>, _ body: (UInt64, () -> UnsafePointer<UInt64>) -> Void) {
-    forEachState(table[range], body)
+    forEachState(table.entries(in: range), body)
   }
 
   func forEachState(

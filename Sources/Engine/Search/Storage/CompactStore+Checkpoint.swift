@@ -2,7 +2,7 @@ import DistCheckRuntime
 
 extension CompactStore: SavedStore {
   var newEntryCount: Int {
-    table.reduce(0) { $0 + ($1 != 0 && $1 >> 56 != DepthLabel.duplicate ? 1 : 0) }
+    table.entries.count { $0 >> 56 != DepthLabel.duplicate }
   }
 
   func save(to writer: inout CheckpointWriter) throws(FileError) {
@@ -10,7 +10,7 @@ extension CompactStore: SavedStore {
     try writer.put(nodes?.entryCount ?? 0)
     try nodes?.save(to: &writer)
     try writer.put(entryCount)
-    for entry in table where entry != 0 { try writer.put(entry) }
+    for entry in table.entries { try writer.put(entry) }
   }
 
   func restore(from reader: inout CheckpointReader) throws(FileError) {

@@ -37,8 +37,8 @@ extension CompactStore: SpillableStore {
   func moveStates(to spill: Spill, _ work: StoreWork) throws(FileError) {
     let stripe = thresholds.stripeSlots
     for first in stride(from: 0, to: table.count, by: stripe) {
-      for entry in table[first..<min(first + stripe, table.count)]
-      where entry != 0 && entry &>> 56 != DepthLabel.duplicate {
+      for entry in table.entries(in: first..<min(first + stripe, table.count))
+      where entry &>> 56 != DepthLabel.duplicate {
         try spill.states.append(entry)
       }
       _ = work.shouldAbort()

@@ -166,7 +166,8 @@ struct CompactStore: NumberedStore, RestorableStore {
   func forEachState(label: UInt64, part: Int, of parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
     let probe = probe(worker: part)
     for table in [shared.pointee.table, shared.pointee.unmoved].compactMap({ $0 }) {
-      probe.forEachState(table[table.count * part / parts..<table.count * (part + 1) / parts]) { entry, packed in
+      let slots: Range<Int> = table.count * part / parts..<table.count * (part + 1) / parts
+      probe.forEachState(table.entries(in: slots)) { entry, packed in
         if entry &>> 56 == label { body(packed()) }
       }
     }
@@ -190,7 +191,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   var shapeSplitPoints: [Int] { shared.pointee.shape.splitPoints }
   var nodes: NodeTable? { shared.pointee.nodes }
   var table: KeyTable { shared.pointee.table }
-  var entryCount: Int { table.reduce(0) { $0 + ($1 != 0 ? 1 : 0) } }
+  var entryCount: Int { table.entries.count { _ in true } }
 
   /// This store must be empty.
   func adopt(splitPoints: [Int]) throws(OutOfMemory) {

@@ -233,3 +233,26 @@ extension KeyTable: RandomAccessCollection {
     return label == 0 ? 0 : label &<< 56 | permutation.key(hash)
   }
 }
+
+extension KeyTable {
+  /// The entries in some slots, without the free ones. Unoptimised code reads these much faster than a slice.
+  struct Entries: Sequence, IteratorProtocol {
+    fileprivate let table: KeyTable
+    fileprivate var slot: Int
+    fileprivate let end: Int
+
+    @inline(__always)
+    mutating func next() -> UInt64? {
+      while slot < end {
+        let entry: UInt64 = table[slot]
+        slot &+= 1
+        if entry != 0 { return entry }
+      }
+      return nil
+    }
+  }
+
+  var entries: Entries { entries(in: indices) }
+
+  func entries(in slots: Range<Int>) -> Entries { Entries(table: self, slot: slots.lowerBound, end: slots.upperBound) }
+}
