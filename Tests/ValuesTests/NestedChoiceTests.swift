@@ -50,7 +50,8 @@ import Testing
 
   @Test func eachFollowsThreeParameters() throws {
     let action = Action<Choices>("a", for: 0..<2, 0..<3, [4, 5], each: { s, _, b, _ in s.lists[b] }) { _, a, b, c, _ in
-      [a, b, c].reduce(0, +) == 6
+      let sum: Int = a + b + c
+      return sum == 6
     } then: { s, a, b, c, x in
       s.chosen = [a, b, c, x]
     }

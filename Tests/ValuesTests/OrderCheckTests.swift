@@ -103,16 +103,21 @@ import Testing
 
   @Test func equalTablesHaveOrdersOfTheirOwn() throws {
     let set: Set = ["a", "b"]
+    let lists: [Int: [Set<String>]] = [1: [set], 2: [set]]
     var network = Network<2, Packet<Member, Set<String>>>(.unordered)
     network.send(set, from: 0, to: 1)
     network.send(set, from: 0, to: 2)
 
     #expect(try failure(of: (set, set)) { $0.0.first == $0.1.first } != nil)
     #expect(try failure(of: Array(repeating: set, count: 9)) { $0[3].first == $0[7].first } != nil)
-    #expect(try failure(of: [1: [set], 2: [set]]) { $0[1]![0].first == $0[2]![0].first } != nil)
+    #expect(try failure(of: lists) { $0[1]![0].first == $0[2]![0].first } != nil)
     #expect(try failure(of: network) { $0.choice(at: 0)?.body.first == $0.choice(at: 1)?.body.first } != nil)
     #expect(try failure(of: (Registry(), set)) { $0.0.names.first == "a" } != nil)
-    #expect(try failure(of: (set, set)) { Array($0.0) == Array($0.0) && $0.0 == $0.1 } == nil)
+
+    func isOrderStable(_ first: Set<String>, _ second: Set<String>) -> Bool {
+      first.elementsEqual(first) && first == second
+    }
+    #expect(try failure(of: (set, set)) { isOrderStable($0.0, $0.1) } == nil)
   }
 
   @Test func elementsWithEqualHashesAreReordered() throws {

@@ -68,9 +68,10 @@ public struct ExplanationReport: Sendable {
 
   /// The report as lines of text, without the name of the specification.
   public func text(_ style: Style) -> [String] {
-    ["  \(style.bold(model)): \(headline)"]
-      + (states == 0 ? reasons.flatMap { single($0, style) } : reasons.flatMap { counted($0, style) })
-      + (conflict.isEmpty ? [] : ["    never true\(conflict.count > 1 ? " together" : ""): \(conflictText)"])
+    var lines: [String] = ["  \(style.bold(model)): \(headline)"]
+    for reason in reasons { lines += states == 0 ? single(reason, style) : counted(reason, style) }
+    if !conflict.isEmpty { lines.append("    never true\(conflict.count > 1 ? " together" : ""): \(conflictText)") }
+    return lines
   }
 
   private var conflictText: String {

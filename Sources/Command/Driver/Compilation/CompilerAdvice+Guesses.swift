@@ -91,9 +91,7 @@ extension CompilerAdvice {
       let close = code.partners[call + 1], error.index <= code.endOfClosures(after: close)
     else { return nil }
 
-    let words = sequence(first: call + 2) { max($0, code.partners[$0] ?? $0) + 1 }.prefix { $0 < close }.map {
-      code[$0]
-    }
+    let words: [String] = code.outerIndices(from: call + 2, to: close).map { code[$0] }
     var depth = 0
     let arguments = words.split { word in
       depth += ["[": 1, "]": -1][word] ?? 0

@@ -47,7 +47,7 @@ extension SourceTokens {
 
   private func body(of declaration: Range<Int>) -> [Int] {
     guard let brace = partners[declaration.upperBound] else { return [] }
-    return Array(sequence(first: brace + 1) { max($0, partners[$0] ?? $0) + 1 }.prefix { $0 < declaration.upperBound })
+    return outerIndices(from: brace + 1, to: declaration.upperBound)
   }
 
   func memberNames(in declaration: Range<Int>) -> [String] {

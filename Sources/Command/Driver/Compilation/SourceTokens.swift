@@ -12,7 +12,13 @@ struct SourceTokens {
   private let lineStarts: [Int]
 
   init(_ source: String) {
-    lineStarts = [0] + source.utf8.enumerated().filter { $0.element == UInt8(ascii: "\n") }.map { $0.offset + 1 }
+    var starts: [Int] = [0]
+    var offset = 0
+    for byte in source.utf8 {
+      offset += 1
+      if byte == UInt8(ascii: "\n") { starts.append(offset) }
+    }
+    lineStarts = starts
 
     var scanner = SourceScanner(source)
     var openers: [Int] = []
@@ -44,6 +50,18 @@ struct SourceTokens {
   func index(line: Int, column: Int) -> Int? {
     guard lineStarts.indices.contains(line - 1) else { return nil }
     return tokens.lastIndex { $0.offset < lineStarts[line - 1] + column }
+  }
+
+  /// The indices before `end`, without those that follow an opening parenthesis or brace up to its partner.
+  func outerIndices(from start: Int, to end: Int) -> [Int] {
+    var indices: [Int] = []
+    var index = start
+    while index < end {
+      indices.append(index)
+      let partner: Int = partners[index] ?? index
+      index = max(index, partner) + 1
+    }
+    return indices
   }
 
   /// The indices at which a sequence of tokens begins.

@@ -34,15 +34,16 @@ struct TracedModule {
       Self.untraced(Self.exporting(defined, in: text, symbols))
       + "@ce_plain_functions = hidden constant \(Self.array(list))\n"
 
-    let module =
-      (symbols.preamble.map(String.init)
-      + references.globals.sorted().map { name in
-        symbols.declarations[name].map { String(LLVMIR.withoutMetadata($0)) }
-          ?? "\(Self.exportedName(of: name)) = external hidden global i8"
-      } + [
-        "@ce_plain_functions = external hidden constant ptr",
-        "@ce_traced_functions = hidden constant \(Self.array(entries + ["null"]))", TracedFunction.declarations, copies,
-      ]).joined(separator: "\n")
+    var lines: [String] = symbols.preamble.map { String($0) }
+    lines += references.globals.sorted().map { name -> String in
+      symbols.declarations[name].map { String(LLVMIR.withoutMetadata($0)) }
+        ?? "\(Self.exportedName(of: name)) = external hidden global i8"
+    }
+    lines += [
+      "@ce_plain_functions = external hidden constant ptr",
+      "@ce_traced_functions = hidden constant \(Self.array(entries + ["null"]))", TracedFunction.declarations, copies,
+    ]
+    let module: String = lines.joined(separator: "\n")
     traced = Self.settingFlag(to: 1, in: module)
   }
 

@@ -110,7 +110,9 @@ extension StepRelation.Condition {
     var index = 0
     var shift = 0
     for run in bits {
-      index |= Int(state[run.word] >> UInt64(run.first) & (1 << UInt64(run.count) - 1)) << shift
+      let mask: UInt64 = 1 << UInt64(run.count) - 1
+      let value: UInt64 = state[run.word] >> UInt64(run.first) & mask
+      index |= Int(value) << shift
       shift += run.count
     }
     return index

@@ -47,7 +47,15 @@ public struct Trace {
   public internal(set) var lastState: [UInt64]
   package let path: Path
   /// The system that the execution belongs to, if it was replayed from an initial state.
-  package var system: TransitionSystem?
+  package var system: TransitionSystem? { origin?.system }
+  private var origin: Origin?
+
+  /// A system is large, and every result with a trace would otherwise need code that copies all its fields.
+  private final class Origin {
+    let system: TransitionSystem
+
+    init(_ system: TransitionSystem) { self.system = system }
+  }
 
   package init(steps: [Step], loop: Int?, token: ReplayToken, lastState: [UInt64], path: Path) {
     self.steps = steps
@@ -82,7 +90,7 @@ extension Trace {
     var value = system.shownValue(of: shown[0])
     steps = [Step(action: nil, arguments: [], state: value, changes: [])]
     self.path = path
-    self.system = system
+    origin = Origin(system)
     token = ReplayToken(path, failing: failing, fingerprint: system.fingerprint)
 
     let services = system.layout.sites { $0 == .service }

@@ -56,9 +56,9 @@ struct StateSample {
 
     while !waiting.isEmpty, stepCount < stepLimit, !limit.isReached {
       // The first half of the sample is breadth-first. The second half follows random successors of recent states.
-      let node =
-        2 * stepCount < stepLimit
-        ? waiting.removeFirst() : waiting.remove(at: waiting.endIndex - 1 - random.below(min(4, waiting.count)))
+      let isBreadthFirst: Bool = 2 * stepCount < stepLimit
+      let last: Int = waiting.endIndex - 1
+      let node = isBreadthFirst ? waiting.removeFirst() : waiting.remove(at: last - random.below(min(4, waiting.count)))
       let steps =
         unlessFailing {
           evaluating { system.isWithinConstraint(node.state) } ? scan.steps(from: node.state) : []
@@ -91,5 +91,10 @@ extension TransitionSystem {
 }
 
 func interleaved<Element>(_ lists: [[Element]]) -> [Element] {
-  (0..<(lists.map(\.count).max() ?? 0)).flatMap { index in lists.filter { index < $0.count }.map { $0[index] } }
+  let longest: Int = lists.map(\.count).max() ?? 0
+  var elements: [Element] = []
+  for index in 0..<longest {
+    for list in lists where index < list.count { elements.append(list[index]) }
+  }
+  return elements
 }

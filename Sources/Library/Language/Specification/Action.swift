@@ -44,7 +44,7 @@ public struct Action<State> {
 
 /// A role or a server in the list of actions. Lowering expands it into ordinary actions.
 @usableFromInline
-enum ActionDeclaration {
+indirect enum ActionDeclaration {
   case role(RoleDeclaration)
   case server(ServiceDeclaration)
 }

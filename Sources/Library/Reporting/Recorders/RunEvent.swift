@@ -1,5 +1,5 @@
 /// An event in a run of the command. Recorders learn everything from these events.
-public enum RunEvent {
+public indirect enum RunEvent {
   /// The models of a file, if only their list was requested.
   case listed([Listing], of: String)
   /// A sweep begins: until `endedSweep`, one model is checked with each combination of constants.

@@ -322,9 +322,9 @@ final class Loop {
     func first(_ term: Term) throws -> Term {
       try term.free.isDisjoint(with: unknowns.variables) ? term : at(extreme(.least, leaves), term)
     }
-    let merged = Set(exits.map(\.target)).sorted { $0 ?? -1 < $1 ?? -1 }.map { target in
-      Frame.Edge.merge(exits.filter { $0.target == target })!
-    }
+    func rank(_ target: Int?) -> Int { target ?? -1 }
+    let targets: [Int?] = Set(exits.map(\.target)).sorted { rank($0) < rank($1) }
+    let merged: [Frame.Edge] = targets.map { target in Frame.Edge.merge(exits.filter { $0.target == target })! }
     return try merged.map { edge in
       Frame.Edge(
         target: edge.target, condition: try some(leaves) & (merged.count == 1 ? .yes : first(edge.condition)),
