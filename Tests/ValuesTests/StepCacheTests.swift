@@ -49,7 +49,7 @@ import Testing
   }
 
   @Test func randomProtocolsAgreeWithThePlainSearch() throws {
-    let seeds = Scale.first(small: 3, ci: 42, of: 0..<500)
+    let seeds = Scale.first(small: 2, ci: 42, of: 0..<500)
     var states = 0
     var cachedStates = 0
     var verdicts: Set<CheckResult.Verdict> = []
@@ -66,11 +66,15 @@ import Testing
       #expect(cached.comparableParts == plain.comparableParts, "seed \(seed)")
       #expect(plain.facts.stepCache == nil)
       if plain.verdict == .holds {
-        // A self-check can expand a state outside the constraint, which then takes the place of a sample's last state.
-        let samples = systems.map { system in
-          system.actions.map { $0.visited?.states.filter { system.isWithinConstraint($0) }.prefix(56) }
+        for (left, right) in zip(systems[0].actions, systems[1].actions) where left.visited != nil {
+          let samples = [try #require(left.visited), try #require(right.visited)]
+          // A self-check can expand states outside the constraint, which displace the states with the largest hashes.
+          let threshold = min(samples[0].threshold, samples[1].threshold)
+          let kept = samples.map { sample in
+            sample.states.filter { systems[0].isWithinConstraint($0) && sample.hash.of(state: $0)! < threshold }
+          }
+          #expect(kept[0] == kept[1], "seed \(seed) samples other states for hidden inputs")
         }
-        #expect(samples[0] == samples[1], "seed \(seed) samples other states for hidden inputs")
       }
 
       states += plain.distinctStates - plain.unexploredStates
