@@ -79,7 +79,7 @@ import Testing
     ("a.swift --max-states 5 --max-depth 5 --max-states 6", "--max-states: can be given only once"),
   ]
 
-  @Test(arguments: Scale.every(small: 4, of: refusedLines))
+  @Test(arguments: Scale.every(small: 10, of: refusedLines))
   func refused(line: String, message: String) throws {
     #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
   }
@@ -106,7 +106,7 @@ import Testing
     ("simulate", "Missing expected argument '<path>'"),
   ]
 
-  @Test(arguments: Scale.every(small: 4, of: linesRefusedByACommand))
+  @Test(arguments: Scale.every(small: 8, of: linesRefusedByACommand))
   func refusedByACommand(line: String, message: String) throws {
     #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
   }
@@ -153,12 +153,12 @@ import Testing
     #expect(try Command.parsed(["a.swift", "--memory", size]) is CheckCommand)
   }
 
-  @Test(arguments: ["0/2", "3/2", "1", "a/b", "1/2/3"])
+  @Test(arguments: Scale.every(small: 4, of: ["0/2", "3/2", "1", "a/b", "1/2/3"]))
   func refusedShard(shard: String) throws {
     #expect(try refusalOfCheck("--shard \(shard)").hasPrefix("--shard \(shard): "))
   }
 
-  @Test func everyOptionThatTakesAListCanBeRepeated() throws {
+  @Test(.needs(.fullSize)) func everyOptionThatTakesAListCanBeRepeated() throws {
     let commands = try #require(JSON(parsing: Command._dumpHelp()))["command"]["subcommands"].array
     for command in commands where command["commandName"] != "help" {
       func twice(isList: Bool) -> [String] {

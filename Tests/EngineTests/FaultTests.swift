@@ -162,36 +162,42 @@ nonisolated(unsafe) private var sink = 0
     #expect(try DistCheck.check(chain(to: 300)).distinctStates == 301, sourceLocation: sourceLocation)
   }
 
-  @Test(arguments: Kind.allCases) fileprivate func inAGuard(_ kind: Kind) throws {
+  @Test(arguments: Scale.every(small: 4, of: Kind.allCases))
+  fileprivate func inAGuard(_ kind: Kind) throws {
     let outcome = try check(guards: { s, k in if k == 6 { kind.happen(s) } })
     // Instances are tried with the first parameter changing fastest.
     try expect(outcome, kind, place: "action Fail(6, 0)", steps: 5, lastTitle: "Fail(6, 0)")
   }
 
-  @Test(arguments: Kind.allCases) fileprivate func inAnEffect(_ kind: Kind) throws {
+  @Test(arguments: Scale.every(small: 4, of: Kind.allCases))
+  fileprivate func inAnEffect(_ kind: Kind) throws {
     let outcome = try check(effects: { s, _ in kind.happen(s) })
     try expect(outcome, kind, place: "action Fail(5, 1)", steps: 5, lastTitle: "Fail(5, 1)")
   }
 
-  @Test(arguments: Kind.allCases) fileprivate func inAProperty(_ kind: Kind) throws {
+  @Test(arguments: Scale.every(small: 4, of: Kind.allCases))
+  fileprivate func inAProperty(_ kind: Kind) throws {
     try expect(
       check(invariant: { kind.happen($0) }), kind, place: "property \"invariant\"", steps: 4, lastTitle: "Next")
     try expect(check(step: { kind.happen($0) }), kind, place: "property \"step\"", steps: 4, lastTitle: "Next")
     try expect(check(goal: { kind.happen($0) }), kind, place: "property \"goal\"", steps: 4, lastTitle: "Next")
   }
 
-  @Test(arguments: Kind.allCases) fileprivate func inTheConstraint(_ kind: Kind) throws {
+  @Test(arguments: Scale.every(small: 4, of: Kind.allCases))
+  fileprivate func inTheConstraint(_ kind: Kind) throws {
     try expect(
       check(constraint: { kind.happen($0) }), kind, place: "state constraint", steps: 4, lastTitle: "Next")
   }
 
-  @Test(arguments: Kind.allCases) fileprivate func inMayStop(_ kind: Kind) throws {
+  @Test(arguments: Scale.every(small: 4, of: Kind.allCases))
+  fileprivate func inMayStop(_ kind: Kind) throws {
     // The deadlock check needs `mayStop` only in state 4. Subtracting one gives 3, the value that fails.
     let outcome = try check(mayStop: { kind.happen($0 - 1) })
     try expect(outcome, kind, place: "mayStop", steps: 5, lastTitle: "Fail(5, 1)")
   }
 
-  @Test(arguments: Kind.allCases) fileprivate func inAnInitialStatesProperty(_ kind: Kind) throws {
+  @Test(arguments: Scale.every(small: 4, of: Kind.allCases))
+  fileprivate func inAnInitialStatesProperty(_ kind: Kind) throws {
     let outcome = try check(invariant: { kind.happen($0 + 3) })
     try expect(outcome, kind, place: "property \"invariant\"", steps: 1, lastTitle: "Initial state")
   }

@@ -39,7 +39,7 @@ import Testing
     }.lowered()
   }
 
-  @Test func aMissingEnablerShowsLateInASearch() throws {
+  @Test(.needs(.fullSize)) func aMissingEnablerShowsLateInASearch() throws {
     var system = try late()
     var relation = StepRelation(actions: (0..<4).map { StepRelation.Action(first: $0, .none) }, count: 4)
     relation.enablers[3] = StepRelation.Steps(of: 4)
@@ -68,7 +68,7 @@ import Testing
     #expect(Checker(system).check().fault?.fault.message.contains("do not commute") == true)
   }
 
-  @Test func aFieldThatIsNotDeadShowsLateInASearch() throws {
+  @Test(.needs(.fullSize)) func aFieldThatIsNotDeadShowsLateInASearch() throws {
     var system = try late()
     let never = BitCondition(tests: [], first: 0)
     system.reductions.deadValues.fields = [DeadField(name: "flag", offset: 0, change: .reset([0]), isLive: never)]

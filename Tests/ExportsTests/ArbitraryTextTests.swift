@@ -53,7 +53,8 @@ import Testing
 
   @Test(
     .needs(
-      .python(module: "junitparser, sarif_pydantic, itf_py, markdown_it"), .tool("dot", isMandatoryInCI: true),
+      .fullSize, .python(module: "junitparser, sarif_pydantic, itf_py, markdown_it"),
+      .tool("dot", isMandatoryInCI: true),
       .tool("plantuml", isMandatoryInCI: true)))
   func everyExport() async throws {
     let names = ["plain"] + Scale.first(small: 4, ci: 20, of: 0..<1_200).map(Self.name)

@@ -83,7 +83,7 @@ import Testing
   }
 
   /// One process sends to all others at once, so the arrows are close together.
-  @Test(.needs(.browser), arguments: Scale.first(1, of: [9, 6]))
+  @Test(.needs(.fullSize, .browser), arguments: Scale.first(1, of: [9, 6]))
   func labelsDoNotOverlapAndAllColumnsFit(count: Int) async throws {
     var trace = Fixture.trace
     let messages = (1..<count).map {
@@ -109,7 +109,7 @@ import Testing
 
   /// Tests a crowded page: two arrows cross at their midpoints, a field has a long path, and the model
   /// list takes up space.
-  @Test(.needs(.browser)) func labelsStayOnTheirArrowsAndValuesInView() async throws {
+  @Test(.needs(.fullSize, .browser)) func labelsStayOnTheirArrowsAndValuesInView() async throws {
     let path = "coordinator.transactionsInFlight.lastAcknowledgedSequence.isDurablyWritten"
     var trace = Report.Trace(JSON(parsing: Fixture.votes.replacing("\"leader\"", with: "\"\(path)\""))!)
     let there = Interaction.Message(sender: "Server 0", receiver: "Server 1", text: "there")
@@ -136,7 +136,7 @@ import Testing
     #expect(title == "labels on 1,1 arrows, 0 clipped")
   }
 
-  @Test(.needs(.browser)) func aLongLabelLeavesItsArrowVisible() async throws {
+  @Test(.needs(.fullSize, .browser)) func aLongLabelLeavesItsArrowVisible() async throws {
     var trace = Fixture.trace
     let text = #"prewritten(key: "k2", ok: true)"#
     let message = Interaction.Message(sender: "Server 0", receiver: "Server 1", text: text)
@@ -158,7 +158,7 @@ import Testing
   }
 
   /// Every arrow gets a label, even if the arrows overlap and none belongs to the selected step.
-  @Test(.needs(.browser)) func everyArrowHasALabel() async throws {
+  @Test(.needs(.fullSize, .browser)) func everyArrowHasALabel() async throws {
     var trace = Fixture.trace
     let messages = (1...70).map {
       Interaction.Message(sender: "Server 0", receiver: "Server 1", text: "vote(term: \($0))")
@@ -180,7 +180,7 @@ import Testing
   }
 
   /// The strings contain the characters that separate elements and fields.
-  @Test(.needs(.browser)) func structsAreTablesAndMessagesAreLines() async throws {
+  @Test(.needs(.fullSize, .browser)) func structsAreTablesAndMessagesAreLines() async throws {
     var trace = Fixture.trace
     trace.presentation.networks = ["network", "inbox"]
     let texts: [[String]] = [

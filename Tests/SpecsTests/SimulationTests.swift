@@ -13,7 +13,7 @@ import Testing
   /// The models with liveness violations, which these walks do not detect.
   static let failingForever = ["messages lost for ever", "two of three stop"]
 
-  @Test(arguments: Scale.isNightly ? failing : [failing[0]])
+  @Test(.needs(.fullSize), arguments: Scale.isNightly ? failing : [failing[0]])
   func findsTheBugOfRaft(name: String) throws {
     let model = try #require(Raft<3>.models.first { $0.name == name })
     guard case .violates(let property) = model.expectation.outcome else { throw Unexpected() }

@@ -100,7 +100,7 @@ import TestSupport
     }
   }
 
-  @Test func limits() throws {
+  @Test(.needs(.fullSize)) func limits() throws {
     let nested = (1..<10).reduce(LTL.atom(0)) { .until($0, .atom($1)) }
     #expect(throws: AutomatonError.size) { try BuchiAutomaton(nested) }
     #expect(throws: AutomatonError.atom(64)) { try BuchiAutomaton(.always(.atom(64))) }

@@ -83,6 +83,9 @@ package struct Requirement: Sendable {
     return (try? await Outcome.of(URL(filePath: "/bin/sh"), ["-c", line], in: workspace.folder))?.code == 0
   }
 
+  /// Marks tests that cannot be made small enough for a plain `swift test`. CI runs them.
+  package static let fullSize = Requirement(name: "DISTCHECK_CI=1") { !Scale.isSmall }
+
   /// Marks thorough integration tests that take too long for CI.
   package static let deep = Requirement(name: "DISTCHECK_TEST_DEEP=1, or DISTCHECK_TEST_SCALE=2 or more") {
     Switches.isOn("DISTCHECK_TEST_DEEP") || Scale.factor > 1

@@ -18,7 +18,7 @@ import Testing
 
   @Test func pooledPayloadsBehaveLikeNumbers() throws {
     var completed = 0
-    for seed in Scale.first(small: 3, ci: 8, of: 0..<200) {
+    for seed in Scale.first(small: 2, ci: 8, of: 0..<200) {
       let expected = try check(try RandomMail<Int>(seed: seed, isBlind: true).lowered(), seed: seed)
       let pooled = [
         try RandomMail<[Int]>(seed: seed, isBlind: true).lowered(),
@@ -64,7 +64,7 @@ import Testing
   }
 
   /// The shortest violation needs a duplicate, and an ordinary search would have to try all ways of losing the noise.
-  @Test func aDeepViolationWithoutDuplicatesIsFound() throws {
+  @Test(.needs(.fullSize)) func aDeepViolationWithoutDuplicatesIsFound() throws {
     let result = try check(try Model("", Tally()).lowered(), seed: 0)
     let actions = try #require(result.counterexample).steps.compactMap(\.action)
     #expect(actions.sorted() == ["Count", "Count"] + Array(repeating: "Start", count: 22))
@@ -157,7 +157,7 @@ import Testing
 
   @Test func nodesInDictionariesAreReceivers() throws {
     let systems = [try Ring(names: [4, 5, 6]).lowered(), try Ring(names: ["a", "b", "c"]).lowered()]
-    for system in systems {
+    for system in Scale.first(small: 1, ci: 2, of: systems) {
       #expect(Receivers(system).all.count { !$0.elements.isEmpty } == 3)
       let result = try check(system, seed: 0)
       #expect(result.verdict == .holds, "\(result)")

@@ -114,7 +114,7 @@ import Testing
     var misses = 0
     var verdicts: Set<CheckResult.Verdict> = []
 
-    for seed in Scale.first(small: 2, ci: 35, of: 0..<500) {
+    for seed in Scale.first(small: 1, ci: 35, of: 0..<500) {
       let plain = try result(seed: seed, .never)
       let cached = try result(seed: seed, TableThresholds(rows: [.max, 1, .max, 2, .max, 3][seed / 2 % 6]))
       #expect(cached.comparableParts == plain.comparableParts, "seed \(seed)")

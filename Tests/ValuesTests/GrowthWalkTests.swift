@@ -85,7 +85,7 @@ import Testing
     static var models: Models { [] }
   }
 
-  @Test func aNetworkThatOverflowsIsNamed() throws {
+  @Test(.needs(.fullSize)) func aNetworkThatOverflowsIsNamed() throws {
     let remarks = try [Resending(), Resending(limit: 32)].map { GrowthWalk.run(on: try $0.lowered()) { false }?.remark }
     #expect(remarks[0]?.hasPrefix("requests may grow without bound: random steps put more than 32 messages") == true)
     #expect(remarks[0]?.hasSuffix("{ s.requests.count <= 3 }") == true)

@@ -53,7 +53,7 @@ import Testing
     #expect(try result.distinctStates == search(design, threads: 3).distinctStates)
   }
 
-  @Test(arguments: Scale.every(small: 3, of: CallDesign.traps.keys.sorted()))
+  @Test(arguments: Scale.every(small: 6, of: CallDesign.traps.keys.sorted()))
   func avoidsTheTrap(name: String) throws {
     let notes = [
       "only deep states count messages": "the calls of put were not reduced, because some code inspects its messages",

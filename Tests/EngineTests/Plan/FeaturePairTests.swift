@@ -41,7 +41,7 @@ import Testing
   }
 
   /// CI runs all pairs. A plain `swift test` takes one pair in 21.
-  private static let tested: [Pair] = Scale.every(small: 21, of: pairs)
+  private static let tested: [Pair] = Scale.every(small: 43, of: pairs)
 
   @Test(arguments: tested) func agreesWithThePlainSearch(pair: Pair) throws {
     let holding = try compare(FeatureRun(features: pair.features), pair, expecting: .holds)
