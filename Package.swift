@@ -253,8 +253,9 @@ func swiftSettings(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
   // Each batch of files reads its whole module again, so the batches are large.
   let isWhole = !isIncremental && target.type != .executable
   debug += isWhole ? wholeModuleFlags : ["-driver-batch-size-limit", "200"]
-  // Generating the code in one piece is less work. But CommandLine is built last, when the other cores are idle.
-  if isWhole && name != "CommandLine" { debug += ["-Xfrontend", "-enable-single-module-llvm-emission"] }
+  // Generating the code in one piece is less work. But these modules finish last, when the other cores are idle.
+  let isLast: Bool = name == "CommandLine" || name == "EngineTests"
+  if isWhole && !isLast { debug += ["-Xfrontend", "-enable-single-module-llvm-emission"] }
 
   var settings: [SwiftSetting] = [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))]
   // The package manager asks for an incremental build, and the compiler remarks on each whole module that it cannot do

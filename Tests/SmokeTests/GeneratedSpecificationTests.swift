@@ -4,7 +4,7 @@ import Testing
 
 /// A quick version of the random comparisons that need the executable. See `Specifications/README.md`.
 ///
-/// The protocols and the proof are the only specifications that `swift test` compiles with optimisation.
+/// The protocols and the proof are the only specifications that these tests compile with optimisation.
 @Suite(.timed, .serialized) struct GeneratedSpecificationTests {
   // MARK: Compared with an interpreter
 
@@ -61,7 +61,7 @@ import Testing
 
   // MARK: Compared with the plain search
 
-  @Test(.needs(.z3)) func proveAgreesWithThePlainSearch() async throws {
+  @Test(.needs(.fullSize, .z3)) func proveAgreesWithThePlainSearch() async throws {
     let stored = StoredSpecification.proof
     let proof = try stored.readDescription()
 
@@ -87,7 +87,7 @@ import Testing
     #expect(verdicts.contains("proved"))
   }
 
-  @Test func aReducedSearchAgreesWithThePlainOne() async throws {
+  @Test(.needs(.fullSize)) func aReducedSearchAgreesWithThePlainOne() async throws {
     let stored = StoredSpecification.proof
     let proof = try stored.readDescription()
     let models = [proof.opposites, proof.deadlock]
