@@ -23,6 +23,10 @@ import Testing
 
   @Test func theCommonestTypeComesFirst() { #expect(likeliest(models) == "Ring<3, 1>") }
 
+  @Test func theLargerTypeWinsATie() {
+    #expect(likeliest(#"Model("a", Ring<2, 1>()); Model("b", Ring<5, 1>()); Model("c", Lock())"#) == "Ring<5, 1>")
+  }
+
   @Test func constantsApplyToTheFirstModel() { #expect(likeliest(models, prefersFirst: true) == "Lock") }
 
   @Test(arguments: [("four", "Ring<4, 1>"), ("lock", "Lock"), ("three, lossy", "Ring<3, 1>"), ("gone", nil)])

@@ -95,21 +95,29 @@ package enum ProgressLine {
     state.isShown = false
   }
 
-  /// Describes the oldest compilation. A build from the cache is over too soon to be shown.
-  private static func compilation(_ state: State) -> String? {
-    guard let (subject, start) = state.compilations.first, .now - start >= .milliseconds(150) else { return nil }
-    let seconds = (ContinuousClock.now - start).components.seconds
-    return "compiling \(subject) …" + (seconds < 2 ? "" : " \(seconds) s")
-  }
-
-  /// Cuts the line to the width of the terminal, because a line that wraps could not be erased.
   private static func draw(_ state: inout State) {
     let seconds = (ContinuousClock.now - state.start).components.seconds
     let head = state.model.map { "[\($0.count), \(seconds) s] \($0.name)" }
-    let line = [head, state.detail.isEmpty ? compilation(state) : state.detail].compactMap { $0 }.joined(
-      separator: ": ")
+    let line: String = text(
+      head: head, detail: state.detail, compilation: state.compilations.first.map { ($0.subject, .now - $0.start) },
+      columns: (Terminal.width(of: 2) ?? 80) - 1)
     if line.isEmpty { return erase(&state) }
-    Terminal.writeAll("\r\u{1B}[K\(line.visible().fitted(to: (Terminal.width(of: 2) ?? 80) - 1))", to: 2)
+    Terminal.writeAll("\r\u{1B}[K\(line)", to: 2)
     state.isShown = true
+  }
+
+  /// Cuts the line to the width of the terminal, because a line that wraps could not be erased. The time of a
+  /// compilation is never cut off.
+  static func text(head: String?, detail: String, compilation: (subject: String, time: Duration)?, columns: Int)
+    -> String
+  {
+    func line(_ rest: String) -> String { [head ?? "", rest].filter { !$0.isEmpty }.joined(separator: ": ").visible() }
+
+    // A build from the cache is over too soon to be shown.
+    guard detail.isEmpty, let (subject, time) = compilation, time >= .milliseconds(150) else {
+      return line(detail).fitted(to: columns)
+    }
+    let clock: String = time < .seconds(2) ? "" : " \(time.components.seconds) s"
+    return line("compiling \(subject) …").fitted(to: columns - clock.count) + clock
   }
 }

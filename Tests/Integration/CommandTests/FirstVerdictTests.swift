@@ -83,10 +83,14 @@ import Testing
     }
 
     /// The build for the commoner type never finishes, so only the build for the other models can search the last one.
+    /// That build waits until the command has stopped the first, which no model needs.
     @Test func otherTypesGetTheirOwnBuild() async throws {
       try useTwoTypes()
-      let isForFirstType = "for a; do case $a in *-main.swift) grep -q specializing $a && sleep 1000; esac; done; true"
-      let outcome = try await run(swiftc: "-O) \(isForFirstType)", clang: "-O2) touch optimized", "--json | cat")
+      let hangs = "grep -q specializing $a && echo $$ > first && exec sleep 1000"
+      let waits = "while [ -s first ] && kill -0 $(cat first) 2> /dev/null; do sleep 0.1; done"
+      let outcome = try await run(
+        swiftc: "-O) for a; do case $a in *-main.swift) \(hangs); esac; done; true",
+        clang: "-O2) \(waits); touch optimized", "--json | cat")
       #expect(outcome.code == 0 && workspace.names().contains("optimized"))
       #expect(outcome.output.matches(of: /"distinctStates":(\d+)/).map(\.1) == ["4", "1", "65536"])
     }

@@ -7,6 +7,7 @@ package struct ModelTypes {
     /// The source between the parenthesis and the type, which holds the model's name.
     var label: Substring
     var type: String
+    var totalSize: Int
   }
 
   private var declarations: [Declaration] = []
@@ -30,7 +31,9 @@ package struct ModelTypes {
         else { continue }
 
         let label = source.utf8.prefix(code.tokens[start + 2].offset).dropFirst(code.tokens[start + 1].offset)
-        declarations.append(Declaration(label: Substring(label), type: GeneratedSource.type(type.name, sizes)))
+        declarations.append(
+          Declaration(
+            label: Substring(label), type: GeneratedSource.type(type.name, sizes), totalSize: sizes.reduce(0, &+)))
       }
     }
   }
@@ -74,7 +77,8 @@ package struct ModelTypes {
     }
   }
 
-  /// The type of the model that is named first, or else the type that most models have. Nil if there is no choice.
+  /// The type of the model that is named first, or else the type that most models have. In a tie, the larger sizes are
+  /// likelier to need optimisation. Nil if there is no choice.
   ///
   /// - Parameter prefersFirst: Whether the default is the type of the first model.
   package func likeliest(named names: [String], prefersFirst: Bool) -> String? {
@@ -83,6 +87,7 @@ package struct ModelTypes {
     if let name = names.first { return declarations.first { $0.label.contains("\"\(name)\"") }?.type }
 
     let counts: [String: Int] = Dictionary(types.map { ($0, 1) }, uniquingKeysWith: +)
-    return prefersFirst ? types[0] : types.first { counts[$0] == counts.values.max() }
+    let commonest: [Declaration] = declarations.filter { counts[$0.type] == counts.values.max() }
+    return prefersFirst ? types[0] : commonest.max { $0.totalSize < $1.totalSize }?.type
   }
 }

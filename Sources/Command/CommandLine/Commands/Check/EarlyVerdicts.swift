@@ -51,18 +51,22 @@ final class EarlyVerdicts: Sendable {
     let first = Trial(races ? .untilOptimized(runner.firstBuild) : .limited(Patience.briefTime), in: runner)
     let other = Trial(.limited(races ? Patience.hopelessTime : Patience.briefTime), in: runner)
     await withDiscardingTaskGroup { group in
-      if races {
-        group.addTask { [self] in
-          _ = try? await runner.builds.program(runner.firstBuild, manner)
-          first.overtake()
-        }
+      let race = Task { [self] in
+        guard races else { return }
+        _ = try? await runner.builds.program(runner.firstBuild, manner)
+        first.overtake()
       }
+      group.addTask { await withTaskCancellationHandler(operation: { await race.value }, onCancel: { race.cancel() }) }
 
-      let searches: [Search] = await list(first).map(plan) ?? []
-      group.addTask { [self] in await work(through: searches.filter { isInFirstQueue($0.model) }, first, firstFindings)
+      let searches: [Search]? = await list(first).map(plan)
+      let firstQueue: [Search] = searches?.filter { isInFirstQueue($0.model) } ?? []
+      let otherQueue: [Search] = searches?.filter { !isInFirstQueue($0.model) } ?? []
+      group.addTask { [self] in
+        let isDone = await work(through: firstQueue, first, firstFindings)
+        // The first build would only take a core from the other models.
+        if isDone && searches != nil { race.cancel() }
       }
-      group.addTask { [self] in await work(through: searches.filter { !isInFirstQueue($0.model) }, other, otherFindings)
-      }
+      group.addTask { [self] in await work(through: otherQueue, other, otherFindings) }
     }
   }
 
@@ -75,7 +79,9 @@ final class EarlyVerdicts: Sendable {
     return models
   }
 
-  private func work(through queue: [Search], _ trial: Trial, _ findings: Channel<Finding>) async {
+  /// - Returns: Whether the unoptimised build has finished all searches.
+  @discardableResult
+  private func work(through queue: [Search], _ trial: Trial, _ findings: Channel<Finding>) async -> Bool {
     var left = queue[...]
     if let model = queue.first?.model, !runner.builds.isCached(Build(runner.kind, scope: runner.scope(of: model))) {
       while let search = left.first, let finding = await attempt(search, trial, queued: left.count) {
@@ -90,6 +96,7 @@ final class EarlyVerdicts: Sendable {
       try? await OptimizerCheck.prepare(search.model, runner)
     }
     if let next = left.first { _ = try? await runner.configure(next.model, next.values, runner.kind, manner) }
+    return left.isEmpty
   }
 
   /// Returns nil if anything goes wrong, since the optimised build will then report the problem.

@@ -164,13 +164,14 @@ struct ModelSearch: Sendable {
       analysis?.postpone(progress.needsNoGuardFilter)
       if let warning = progress.warning { Self.warnOnce(warning, about: compiled.title) }
       if let json = progress.suggestions, let reductions = [Suggestion](json: json) { suggest(reductions) }
-      return [
-        "\(grouped(progress.distinctStates)) states",
-        "\(grouped(rate.note(progress.distinctStates, at: progress.seconds)))/s", "depth \(progress.depth)",
-        "\(grouped(progress.queued)) queued", formatted(bytes: progress.memory), formatted(seconds: progress.seconds),
-      ].joined(separator: ", ") + Self.balance(progress.statesOfRanks)
-        + (progress.property.map { ", checking \"\($0)\"" } ?? "")
-        + (progress.activity.map { ", \($0)" } ?? "")
+      let perSecond: Int = rate.note(progress.distinctStates, at: progress.seconds)
+      // A narrow terminal cuts off the end, so the reason why the counts stand still comes first.
+      let parts: [String?] = [
+        progress.property.map { "checking \"\($0)\"" }, progress.activity, "\(grouped(progress.distinctStates)) states",
+        "\(grouped(perSecond))/s", "depth \(progress.depth)", "\(grouped(progress.queued)) queued",
+        formatted(bytes: progress.memory), formatted(seconds: progress.seconds),
+      ]
+      return parts.compactMap { $0 }.joined(separator: ", ") + Self.balance(progress.statesOfRanks)
     }
   }
 }
