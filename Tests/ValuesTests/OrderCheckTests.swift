@@ -125,7 +125,12 @@ import Testing
       var number: Int
       func hash(into hasher: inout Hasher) {}
     }
-    #expect(try failure(of: Set((0..<3).map(Colliding.init))) { $0.first?.number != 2 } != nil)
+    for count in Scale.every(small: 3, of: Array(3...8)) {
+      for number in 0..<count {
+        let set = Set((0..<count).map(Colliding.init))
+        #expect(try failure(of: set) { $0.first?.number != number } != nil, "\(number) of \(count) is never first")
+      }
+    }
   }
 
   /// The search notes where each action is enabled, so the test finds a state that its own sample is too small for.

@@ -20,10 +20,15 @@ import Testing
       var id = 0, phase = 0
       static func == (left: Pod, right: Pod) -> Bool { left.id == right.id }
     }
+    struct Job: Hashable {
+      var id: Int
+      func hash(into hasher: inout Hasher) {}
+    }
 
     struct Hidden: Specification {
       enum Input: Enumeration {
         case none, temporary, twoTemporaries, initialiser, staticConstant, hashValue, global, object, captured, counter
+        case equalHashes
       }
       static let ring = Array(Set(["a", "b", "c"]))
 
@@ -52,6 +57,7 @@ import Testing
             case .none, .counter: Set(order).sorted()[0] != 0 || Self.ring.count != 3
             case .temporary: Array(Set(0..<8))[5] == 3
             case .twoTemporaries: Set(["a", "b"]).first != Set(["a", "b"]).first
+            case .equalHashes: Set((0..<6).map(Job.init)).first?.id == 2
             case .initialiser: order[7] == 2
             case .staticConstant: Self.ring[1] == "c"
             case .hashValue: s.log.count.hashValue & 7 == 5
@@ -107,6 +113,7 @@ import Testing
 
   @Test(arguments: [
     ("temporary", "the iteration order"), ("twoTemporaries", "the iteration order"),
+    ("equalHashes", "the iteration order"),
     ("initialiser", "the iteration order"), ("staticConstant", "the iteration order"), ("hashValue", "a hash value"),
     ("global", "the variable isRegistered outside"), ("object", "a variable or an object outside"),
     ("captured", "a variable or an object outside"),

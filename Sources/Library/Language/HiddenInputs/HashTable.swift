@@ -1,6 +1,7 @@
 import DistCheckRuntime
 
 /// The content and the iteration order of a set, or of the keys of a dictionary. Elements are known by their hashes.
+/// In a small table, `Collisions` gives different hashes to the elements that share one.
 struct HashTable {
   /// In a table of up to this many elements, the test puts each element in each position.
   static var smallCount: Int { Hashes.count }
@@ -15,7 +16,7 @@ struct HashTable {
   private(set) var content: UInt64
   /// A bit for each element of a small table, which says in which position it is.
   private(set) var positions: UInt64 = 0
-  /// The bits that `positions` should take. Elements with equal hashes stay together, so they only have to come first.
+  /// The bits that `positions` should take. Elements that cannot be told apart, such as NaNs, only have to come first.
   private(set) var allPositions: UInt64 = 0
   /// Whether the table is small, and all its elements have the same hash.
   private(set) var hasOneHash: Bool = false
@@ -23,7 +24,7 @@ struct HashTable {
   fileprivate typealias Hashes = InlineArray<8, Int>
 
   /// Reads the storage of a set or a dictionary. Returns nil if it has too few elements to have an order.
-  init?(_ storage: UnsafeRawPointer) {
+  init?(_ storage: UnsafeRawPointer, _ collisions: Collisions) {
     let table = TableStorage(at: storage)
     count = table.count
     guard count > 1 else { return nil }
@@ -35,7 +36,7 @@ struct HashTable {
     guard let hashable = elementType as? any Hashable.Type else { return nil }
 
     let isSmall = count <= Self.smallCount
-    let order = hashable.hashes(in: table, isSet: kind.isSet, count: isSmall ? count : 1)
+    let order = hashable.hashes(in: table, isSet: kind.isSet, count: isSmall ? count : 1, collisions)
     seed = table.seed
     first = order[0]
     content = mix(hash(Int(bitPattern: type).word), count.word)
@@ -73,6 +74,21 @@ struct HashTable {
     withUnsafeBytes(of: table) { $0.load(as: UnsafeMutableRawPointer.self) }
   }
 
+  /// The elements that have had the same hash as another element of their table.
+  final class Collisions {
+    private var elements: [Int: [Any]] = [:]
+
+    /// A hash that differs from those of the other elements with this one, and is the same in every round.
+    fileprivate func distinctHash<Element: Hashable>(of element: Element, sharing shared: Int) -> Int {
+      guard element == element else { return shared }
+
+      let known: [Any] = elements[shared] ?? []
+      let index: Int = known.firstIndex { $0 as? Element == element } ?? known.count
+      if index == known.count { elements[shared, default: []].append(element) }
+      return Int(truncatingIfNeeded: mix(hash(shared.word), index.word))
+    }
+  }
+
   /// Describes the classes of such objects.
   struct Storage {
     nonisolated(unsafe) static let ofSets: Storage = Storage(Set<Int16>([0]), isSet: true)
@@ -98,12 +114,22 @@ struct HashTable {
 
 extension Hashable {
   /// The hashes of the first elements of a table with this type of element.
-  fileprivate static func hashes(in table: TableStorage, isSet: Bool, count: Int) -> HashTable.Hashes {
+  fileprivate static func hashes(in table: TableStorage, isSet: Bool, count: Int, _ collisions: HashTable.Collisions)
+    -> HashTable.Hashes
+  {
     var hashes = HashTable.Hashes(repeating: 0)
+    var buckets = hashes
     let elements = table.keys.assumingMemoryBound(to: Self.self)
     table.forEachBucket(isSet: isSet) { bucket, position in
-      if position < count { hashes[position] = elements[bucket].hashValue }
+      guard position < count else { return }
+      buckets[position] = bucket
+      hashes[position] = elements[bucket].hashValue
     }
-    return hashes
+
+    var distinct = hashes
+    for position in 0..<count where (0..<count).contains(where: { $0 != position && hashes[$0] == hashes[position] }) {
+      distinct[position] = collisions.distinctHash(of: elements[buckets[position]], sharing: hashes[position])
+    }
+    return distinct
   }
 }

@@ -123,7 +123,7 @@ final class HiddenInputCheck {
   }
 
   private func noteUntestedParts() {
-    if limit.isReached {
+    if limit.isReached && !ce_interrupted() {
       remark(
         "the test for iteration order and global variables was stopped after \(Self.timeLimit.components.seconds) s")
     }

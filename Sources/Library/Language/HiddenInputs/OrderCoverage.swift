@@ -48,7 +48,7 @@ struct OrderCoverage {
   }
 
   var uncoveredTable: HashTable? {
-    // Elements with equal hashes cannot be told apart. Their order is that of their insertion, which rotates.
+    // A large table has no positions to wait for, so it gets a fixed number of rounds.
     let unfinished = progress.values.first {
       $0.waiting != 0 || roundCount < min($0.table.count, HashTable.smallCount)
     }

@@ -49,6 +49,7 @@ final class Reordering {
   private let importedCode: UnsafeBufferPointer<ce_code_range>
   /// The innermost field of an imported type that contains the value that is being decoded.
   private var importedField: String?
+  private let collisions: HashTable.Collisions = HashTable.Collisions()
   private var occurrences: [Occurrence] = []
   private var isDecoding: Bool = false
   private var decodedTables: [Unmanaged<AnyObject>] = []
@@ -100,7 +101,7 @@ final class Reordering {
       storages.append(storage)
     }
     // Hashing an element runs code of the specification.
-    var tables = unlessFailing { storages.compactMap(HashTable.init) } ?? []
+    var tables = unlessFailing { [collisions] in storages.compactMap { HashTable($0, collisions) } } ?? []
     if selection != nil {
       tables.removeAll(where: \.hasFixedSeed)
       seenSites += (0...).lazy.map(ce_seen_site).prefix { $0 != 0 }.filter { [seenSites] in !seenSites.contains($0) }
