@@ -120,6 +120,16 @@ import Testing
     #expect(try failure(of: (set, set)) { isOrderStable($0.0, $0.1) } == nil)
   }
 
+  @Test(arguments: [8, 9]) func aVerdictSaysThatALargeTableGetsFewOrders(count: Int) throws {
+    let machine = Machine(Holder(field: Set(0..<count))) {
+      Action("stay") { _ in }
+    } claims: {
+      Always("claim") { s in s.field.count == count }
+    }
+    let result = try check(machine)
+    #expect(result.holds && result.remarks.contains { $0.text.contains("more than 8 elements") } == (count > 8))
+  }
+
   @Test func elementsWithEqualHashesAreReordered() throws {
     struct Colliding: Hashable {
       var number: Int

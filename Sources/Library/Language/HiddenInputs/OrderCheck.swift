@@ -27,6 +27,7 @@ final class OrderCheck {
   /// The number of copies that it takes to cover their own tables.
   private var minRounds: Int = 1
   private var hasSeenTables: Bool = false
+  private var hasSeenLargeTable: Bool = false
   private var firstStateWithTables: [UInt64]?
   private var work: Int = 0
 
@@ -58,6 +59,10 @@ final class OrderCheck {
     if hasSeenTables && !(check.sample.isComplete && testedCount == check.sample.entries.count) {
       check.remark(
         "only a sample of the states was tested for dependence on the iteration order of sets and dictionaries",
+        at: locationOfTables)
+    } else if hasSeenLargeTable {
+      check.remark(
+        "sets and dictionaries with more than \(HashTable.smallCount) elements were tested in only a few iteration orders",
         at: locationOfTables)
     }
     if ProgramTraits.ownsProcess && !reordering.controlsAllTables {
@@ -107,8 +112,13 @@ final class OrderCheck {
     }
     copies.append(try copy.get())
     if !tables.isEmpty { copiesDiffer = true }
-    hasSeenTables = hasSeenTables || copiesDiffer
+    note(tables)
     return tables
+  }
+
+  private func note(_ tables: [HashTable]) {
+    hasSeenTables = hasSeenTables || !tables.isEmpty
+    hasSeenLargeTable = hasSeenLargeTable || tables.contains { $0.count > HashTable.smallCount }
   }
 
   private func test(state index: Int) throws(Difference) {
@@ -131,7 +141,7 @@ final class OrderCheck {
       work += behaviour.hashes.count + behaviour.successors.count + tables.count
       guard !tables.isEmpty else { continue }
 
-      hasSeenTables = true
+      note(tables)
       firstStateWithTables = firstStateWithTables ?? state
       // A global is initialised in the first state that uses it, so its tables are measured only there.
       if copy.hasTouchedGlobals {
