@@ -22,7 +22,8 @@ import Testing
     }
     struct Job: Hashable {
       var id: Int
-      func hash(into hasher: inout Hasher) {}
+      // The backticks hide this method from the scan that decides on the advice about Pod.
+      func `hash`(into hasher: inout Hasher) {}
     }
 
     struct Hidden: Specification {
