@@ -3,6 +3,7 @@
 #endif
 #include "accesses.h"
 #include "cengine.h"
+#include "clocks.h"
 #include "frames.h"
 #include "randomness.h"
 #include "standins.h"
@@ -35,6 +36,7 @@ typedef struct guard {
   bool wantsFrames;
   void *access;
   bool fixesRandomness;
+  int32_t setupDepth;
   void *recorder;
   struct guard *outer;
 } guard;
@@ -114,6 +116,7 @@ static uintptr_t programCounter(void *context) {
 static _Noreturn void jumpOut(guard *here) {
   ce_end_accesses(here->access);
   ce_current_randomness()->isFixed = here->fixesRandomness;
+  ce_current_clock()->setupDepth = here->setupDepth;
   *ce_current_recorder() = here->recorder;
   innermost = here->outer;
   siglongjmp(here->jump, 1);
@@ -191,6 +194,7 @@ ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, boo
   here.wantsFrames = wantsFrames;
   here.access = ce_innermost_access();
   here.fixesRandomness = ce_current_randomness()->isFixed;
+  here.setupDepth = ce_current_clock()->setupDepth;
   here.recorder = *ce_current_recorder();
   here.outer = innermost;
   if (here.outer == NULL) ce_guards += 1;

@@ -3,16 +3,20 @@
 #endif
 #include "randomness.h"
 
+#include "ambient.h"
 #include "frames.h"
 #include "rebinding.h"
 #include "trials.h"
 
 static _Thread_local ce_randomness current;
 static bool hasDrawn;
+static uint64_t fixedUUIDs;
 
 ce_randomness *ce_current_randomness(void) { return &current; }
 
 bool ce_has_drawn_randomness(void) { return __atomic_load_n(&hasDrawn, __ATOMIC_RELAXED); }
+
+uint64_t ce_count_fixed_uuids(void) { return ce_load(&fixedUUIDs); }
 
 #if defined(__linux__)
 #include <dlfcn.h>
@@ -33,10 +37,13 @@ static uint64_t next_number(void) {
   return number ^ number >> 31;
 }
 
+static _Thread_local bool isForUUID;
+
 static long intercept(long call, long first, long second, long third, long fourth, long fifth, long sixth) {
   bool isDraw = call == SYS_getrandom && second > 0;
   if (isDraw && ce_is_guarded() && !ce_has_drawn_randomness()) __atomic_store_n(&hasDrawn, true, __ATOMIC_RELAXED);
-  if (isDraw && current.isWatched) {
+  if (isDraw && !current.isFixed && ce_crossings & 1) ce_note_ambient_read();
+  if (isDraw && current.isWatched && (isForUUID || !current.watchesOnlyUUIDs)) {
     current.isWatched = false;
     current.draw = (ce_fault){.isInEvaluation = true};
     ce_note_frames(&current.draw, 0);
@@ -52,7 +59,12 @@ static long intercept(long call, long first, long second, long third, long fourt
 
 /// Replaces the function behind Foundation's `UUID()`, which reads /dev/urandom instead of using Swift's generator.
 static void generate_uuid(unsigned char *bytes) {
+  if (current.isFixed && ce_crossings & 1) ce_add(&fixedUUIDs, 1);
+  isForUUID = true;
+  current.seed ^= current.uuidSeed;
   swift_stdlib_random(bytes, 16);
+  current.seed ^= current.uuidSeed;
+  isForUUID = false;
   // The version and the variant of a random UUID (RFC 4122).
   bytes[6] = (bytes[6] & 0x0F) | 0x40;
   bytes[8] = (bytes[8] & 0x3F) | 0x80;

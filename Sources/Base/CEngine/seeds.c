@@ -210,7 +210,11 @@ void ce_begin_table_round(const void *sets, const void *dictionaries) {
   swiftAllocator = allocate;
 }
 
-void ce_ignore_tables(bool isOn) { isPlacing = !isOn; }
+bool ce_ignore_tables(bool isOn) {
+  bool wasOn = !isPlacing;
+  isPlacing = !isOn;
+  return wasOn;
+}
 
 void *ce_recorded_table(ptrdiff_t index) {
   return index < tables.recordedCount ? tables.recorded[index].storage : NULL;

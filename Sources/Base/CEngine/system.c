@@ -4,6 +4,10 @@
 #if defined(__APPLE__)
 #include <mach/mach.h>
 #include <sys/select.h>
+#else
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
 #endif
 
 int ce_wait_for_input(int descriptor, int milliseconds) {
@@ -27,6 +31,13 @@ int64_t ce_memory_footprint(void) {
   mach_msg_type_number_t count = TASK_VM_INFO_COUNT;
   if (task_info(mach_task_self(), TASK_VM_INFO, (task_info_t)&info, &count) == KERN_SUCCESS)
     return (int64_t)info.phys_footprint;
+#else
+  char text[128] = {0}, *second = text;
+  int file = open("/proc/self/statm", O_RDONLY | O_CLOEXEC);
+  if (file < 0) return 0;
+  ssize_t count = read(file, text, sizeof text - 1);
+  close(file);
+  if (count > 0 && strtoll(text, &second, 10) > 0) return strtoll(second, NULL, 10) * sysconf(_SC_PAGESIZE);
 #endif
   return 0;
 }

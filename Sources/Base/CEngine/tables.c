@@ -158,6 +158,7 @@ INLINE bool take_steps(ce_descent *descent, size_t first, size_t itemCount) {
   const two_words *sources = (const two_words *)(descent->sources + first);
   two_words *successors = (two_words *)descent->successors;
   const uint16_t *progress = descent->progress;
+  const uint64_t *thresholds = descent->thresholds;
   uint32_t *steps = descent->steps;
   size_t count = descent->stepCount;
   uint64_t changed = 0;
@@ -166,6 +167,10 @@ INLINE bool take_steps(ce_descent *descent, size_t first, size_t itemCount) {
     const ce_step *step = (const ce_step *)(rows + (uint32_t)items[k]);
     const uint64_t source = source_of(items[k]), key = keys[index_of(items[k])] ^ step->constraintChange;
     changed |= (uint64_t)(progress[step->action] & 1) << source;
+    if (SELDOM(__atomic_load_n(thresholds + step->reservoir, __ATOMIC_RELAXED) != 0)) {
+      descent->hasRareStep[first + source] = true;
+      ce_add(descent->cacheHits + step->reservoir, 1);
+    }
     ce_answer answer = SELDOM(key >= CE_SHORT_CONSTRAINT_KEYS) ? CE_NO_ANSWER : answers[key];
     if (SELDOM(answer != CE_YES)) {
       if (answer == CE_NO_ANSWER) answer = ce_ask_step(descent, first + source, descent->records + index_of(items[k]), step->constraintChange);
@@ -231,6 +236,7 @@ INLINE bool find_successors(ce_descent *descent, bool checks, bool isFast) {
   descent->outcomeCount = descent->outsideCount = descent->stepCount = 0;
   descent->isMisjudged = false;
   memset(descent->leadsOutside, 0, descent->sourceCount);
+  memset(descent->hasRareStep, 0, descent->sourceCount);
   memset(descent->enabled, 0, tables->tallyCount * sizeof(action_sums));
   memset(descent->taken, 0, tables->tallyCount * sizeof(action_sums));
   for (size_t first = 0; first < descent->sourceCount; first += CE_DESCENT_BATCH) {

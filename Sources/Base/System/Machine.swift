@@ -59,7 +59,8 @@ package enum Machine {
 
   /// The current memory use of this process in bytes, or the peak if the system does not report the current use.
   package static var residentMemory: Int {
-    status("VmRSS:") ?? (ce_memory_footprint() > 0 ? Int(ce_memory_footprint()) : peakMemory)
+    let footprint = Int(ce_memory_footprint())
+    return footprint > 0 ? footprint : peakMemory
   }
 
   package static func trimMemory() {

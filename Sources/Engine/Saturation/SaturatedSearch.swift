@@ -22,6 +22,7 @@ package final class SaturatedSearch {
   package static var permutationLimit: Int { 5_040 }
 
   package let networks: Networks
+  package let sample: StepSample
   /// Called for each finding. After an evaluation error it must call `stopChecking` or `end`, or the search would
   /// repeat the failing evaluation.
   package var onFinding: (SaturationFinding) -> Void = { _ in }
@@ -62,6 +63,7 @@ package final class SaturatedSearch {
     let memory = ScratchMemory()
     self.memory = memory
     self.system = system
+    sample = system.sample ?? StepSample(system)
     self.bounds = bounds
     self.thresholds = thresholds
     self.pool = pool
@@ -89,7 +91,7 @@ package final class SaturatedSearch {
     self.checks = memory.copy(of: checks)
 
     var workers: [SaturationWorker] = []
-    for _ in 0..<pool.count { workers.append(SaturationWorker(system, networks, store, self.checks, in: memory)) }
+    for _ in 0..<pool.count { workers.append(SaturationWorker(system, networks, store, sample, self.checks, in: memory)) }
     self.workers = workers
     learner = ClassLearner(store, workers, pool, control)
     chunks = (0..<4 * thresholds.saturationChunk).map { _ in Chunk() }
@@ -128,6 +130,7 @@ package final class SaturatedSearch {
     while !isOver {
       if nextFrontier.count > 0 {
         exploreLevel()
+        _ = sample.endLevel()
       } else if isCutByDepth {
         control.pointee.request(.maxDepth)
       } else if !learner.verify(onProgress: onProgress) {

@@ -17,6 +17,8 @@ final class SaturationWorker {
   private(set) var statesOutsideConstraint: Int = 0
 
   private let store: CoverStore
+  private let sample: StepSample
+  private let sampledState: UnsafeMutablePointer<UInt64>
   private let checks: UnsafeMutableBufferPointer<PropertyCheck>
   private let canonicalizer: Canonicalizer?
   /// For each action, the last state in which it was counted as enabled.
@@ -34,10 +36,12 @@ final class SaturationWorker {
 
   @_optimize(none)
   init(
-    _ system: TransitionSystem, _ networks: Networks, _ store: CoverStore,
+    _ system: TransitionSystem, _ networks: Networks, _ store: CoverStore, _ sample: StepSample,
     _ checks: UnsafeMutableBufferPointer<PropertyCheck>, in memory: ScratchMemory
   ) {
     self.store = store
+    self.sample = sample
+    sampledState = memory.zeros(networks.stateWords)
     self.checks = checks
     runner = StepRunner(system, networks, in: memory)
     comparison = EffectComparison(runner, store.classes)
@@ -133,6 +137,7 @@ final class SaturationWorker {
     if let message { runner.addSteps(receiving: message) } else { runner.addSpontaneousSteps() }
 
     for index in first..<runner.steps.count {
+      if !runner.steps[index].isIdle { offerToSample(index, receiving: message) }
       for record in runner.steps[index].sent {
         guard let number = messages.records.number(of: runner.record(record)) else {
           chunk.unknownMessages.append(runner.record(record), count: runner.networks.recordWords)
@@ -142,6 +147,24 @@ final class SaturationWorker {
         if !runner.steps[index].changesCore { inFlight.insert(number) }
       }
     }
+  }
+
+  /// An instance is told from others by its message, and its firing is sampled with only that message in flight.
+  private func offerToSample(_ index: Int, receiving message: UnsafePointer<UInt64>?) {
+    let action = runner.steps[index].action
+    let content = message.map { hash($0, width: runner.networks.recordWords) } ?? 0
+    let value = hash(mix(content, state.word &+ 1))
+    let ofAction = StepSample.reservoir(ofAction: action)
+    let ofInstance =
+      sample.tellsInstancesApart[action]
+      ? sample.reservoir(ofAction: action, key: mix(content, runner.steps[index].ordinal.word)) : StepSample.none
+    guard value < max(sample.threshold(of: ofAction), sample.threshold(of: ofInstance)) else { return }
+
+    graph.unpack(Int(store.states[state].core), into: sampledState)
+    if let message { runner.networks.insert(message, into: sampledState) }
+    let choice = Path.Choice(action: action, ordinal: runner.steps[index].ordinal)
+    sample.offer(choice, in: sampledState, hash: value, to: ofAction)
+    sample.offer(choice, in: sampledState, hash: value, to: ofInstance)
   }
 
   private func expand(_ core: Int, _ chunk: Chunk) {

@@ -66,8 +66,9 @@ public struct Checker {
     // A check can start further searches, which need not repeat the test for hidden inputs.
     var checker = self
     checker.system.findHiddenInputs = nil
+    let budget = SideBudget(timeout: bounds.timeout)
     var result = SystemThread.withLargeStack { checker.check(taking: nil) }
-    if let find = system.findHiddenInputs { result.check(find) }
+    if let test = system.findHiddenInputs { result.check(test, within: budget) }
     return result
   }
 
@@ -95,6 +96,9 @@ public struct Checker {
 
     if result.fault?.fault.signal != nil { result.isEngineFault = true }
     result.facts.plan = plan.entries
+    result.facts.isSymmetrySampled =
+      plan.isOn(.symmetry)
+      && (plan.isOn(.anyMessages) || !plan.isOn(.selfCheck) && result.distinctStates >= SampleChecks.allOrbitsTested)
     if let footprints { result.facts.stepCache = footprints.statistics }
     if options.tables.use == .always, !plan.isOn(.stepCache), let reason = plan.reason(against: .tables) {
       result.facts.tables = TableStatistics(obstacle: reason)
@@ -173,10 +177,12 @@ public struct Checker {
   }
 
   private var setup: SearchSetup {
-    SearchSetup(
+    var system = system
+    system.sample = StepSample(system)
+    return SearchSetup(
       system: system, plan: plan, options: options, bounds: bounds, workerCount: workers,
       writtenActions: writtenActions ?? system.actions,
-      guardFilterBehaviour: behaviourOfGuardFilter ?? { system.behaviour },
+      guardFilterBehaviour: behaviourOfGuardFilter ?? { [system] in system.behaviour },
       isFollowedByChecks: leavesCheckpoint || system.properties.contains { $0.kind == .possible },
       onProgress: onProgress, coverIndex: CoverIndex(of: system, maxBytes: bounds.memory / 8))
   }

@@ -31,7 +31,7 @@ struct PoolSweeper {
     // The sampled states are tested for hidden inputs after the simulation.
     var sampled: [UInt64] = []
     let parcels = ValueParcels(system)
-    for state in system.actions.flatMap({ $0.visited?.states ?? [] }) { parcels?.add(valuesOf: state, to: &sampled) }
+    for firing in system.sample?.contents.all ?? [] { parcels?.add(valuesOf: firing.state, to: &sampled) }
 
     pool.run { [usage] _ in
       usage.forgetDecodedValues()

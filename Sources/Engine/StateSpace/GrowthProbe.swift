@@ -29,16 +29,14 @@ package final class GrowthProbe {
   private init(_ system: TransitionSystem) { self.system = system }
 
   package static func run(on system: TransitionSystem) -> Growth? {
-    let limit = EvaluationLimit(.seconds(5))
     let scan = SuccessorScan(system)
-    defer {
-      limit.end()
-      scan.deallocate()
-    }
+    defer { scan.deallocate() }
 
     // Report no growth after an evaluation error, because the same error will end the search.
     let probe = GrowthProbe(system)
-    return unlessFailing { probe.climb(scan, until: limit) }
+    return SideBudget.current.run(.preparation, atMost: .seconds(5)) { limit in
+      unlessFailing { probe.climb(scan, until: limit) }
+    }
   }
 
   private func climb(_ scan: SuccessorScan, until limit: EvaluationLimit) -> Growth? {

@@ -30,6 +30,7 @@ package final class GrowthWalk {
   private static let neededRecords: Int = 64
   /// Long collections are expensive, so the probe ends when one is this long.
   private static let longestLength: Double = 1_000
+  private static let hugeLength: Double = 20_000
 
   private let system: TransitionSystem
   private let gauges: Gauges
@@ -49,8 +50,8 @@ package final class GrowthWalk {
 
   /// - Parameters:
   ///   - attempts: How often to try to take a step.
-  ///   - isOver: Called between two walks. The result depends on the clock only if this returns true.
-  package static func run(on system: TransitionSystem, attempts: Int = 40_000, isOver: () -> Bool) -> Growth? {
+  ///   - isOver: Called between two steps. The result depends on the clock only if this returns true.
+  package static func run(on system: TransitionSystem, attempts: Int = 40_000, isOver: @escaping () -> Bool) -> Growth? {
     // A view can hide any field from the search.
     guard system.reductions.abstractView == nil, !system.actions.isEmpty else { return nil }
     let probe = GrowthWalk(system)
@@ -67,7 +68,7 @@ package final class GrowthWalk {
       let start = probe.nextStart() ?? initial[probe.random.below(initial.count)]
       // An evaluation error only ends this walk. The search may never get that deep.
       do throws(EvaluationError) {
-        try catchingTraps(wantsFrames: false) { probe.walk(from: start, scan) }
+        try catchingTraps(wantsFrames: false) { probe.walk(from: start, scan, isOver) }
       } catch { probe.note(error) }
     }
     return probe.growth ?? probe.overflow
@@ -88,9 +89,9 @@ package final class GrowthWalk {
   }
 
   /// Each attempt chooses an action, and takes one of its steps if it has any.
-  private func walk(from start: [UInt64], _ scan: SuccessorScan) {
+  private func walk(from start: [UInt64], _ scan: SuccessorScan, _ isOver: () -> Bool) {
     var state = start
-    for _ in 0..<Self.walkLength where !hasLongCollection {
+    for _ in 0..<Self.walkLength where !hasLongCollection && !isOver() {
       attempts += 1
       let steps = scan.steps(from: state, action: random.below(system.actions.count))
       guard !steps.isEmpty, case let target = steps[random.below(steps.count)].target,
@@ -107,8 +108,10 @@ package final class GrowthWalk {
       if gauges.all[gauge].kind == .messageCount { return }
       if gauges.all[gauge].kind != .length {
         note(-value, of: 2 * gauge + 1, in: state)
-      } else if value > Self.longestLength && records[2 * gauge]?.count ?? 0 >= Self.neededRecords {
-        hasLongCollection = true
+      } else if let record = records[2 * gauge], value > Self.longestLength {
+        // A collection that doubles would fill the memory before it has broken many records.
+        if record.count > 3 && value > max(Self.hugeLength, 8 * record.bound) { records[2 * gauge]?.count += Self.neededRecords }
+        if records[2 * gauge]!.count >= Self.neededRecords { hasLongCollection = true }
       }
     }
   }

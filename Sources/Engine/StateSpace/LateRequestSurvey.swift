@@ -50,8 +50,8 @@ struct LateRequestSurvey {
   }
 
   private var walkedStates: [[UInt64]] {
-    let limit = EvaluationLimit(.seconds(1))
-    defer { limit.end() }
-    return PlainWalk.sample(of: system, walks: 12, steps: 100, until: limit)
+    SideBudget.current.run(.preparation, atMost: .seconds(1)) {
+      PlainWalk.sample(of: system, walks: 12, steps: 100, until: $0)
+    }
   }
 }

@@ -1,4 +1,3 @@
-internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
@@ -22,8 +21,8 @@ package final class SizeSurvey {
   private var fields: [Field] = []
   private var probes: [[Int]] = []
 
-  /// - Parameter deadline: When to stop searching, and to analyse the states found so far.
-  package init(_ system: TransitionSystem, limit: Int, deadline: ContinuousClock.Instant) {
+  /// - Parameter bounds: When to stop searching, and to analyse the states found so far.
+  package init(_ system: TransitionSystem, limit: Int, until bounds: EvaluationLimit) {
     self.system = system
     let graph = NumberedGraph(words: system.layout.words, initial: system.initialStates)
     states = graph.states
@@ -32,16 +31,13 @@ package final class SizeSurvey {
     for index in fields.indices { fields[index].mask = mask(of: fields[index]) }
 
     let limit = min(limit, (1 << 26) / states.words)
-    let halfway: ContinuousClock.Instant = .now + (deadline - .now) / 2
-    let wasInterrupted = ce_interrupted()
-    leavingEndlessEvaluations(after: deadline - .now + .seconds(1)) {
-      ignoringTraps { [self] in explore(graph, limit: limit, halfway) }
-      if levelEnds.last != states.count { levelEnds.append(states.count) }
+    let halfway: ContinuousClock.Instant = .now + bounds.time / 2
+    ignoringTraps { [self] in explore(graph, limit: limit) { bounds.isReached || .now > halfway } }
+    if levelEnds.last != states.count { levelEnds.append(states.count) }
 
-      let sample = DeepSample(system, extending: states) { .now > deadline || ce_interrupted() != wasInterrupted }
-      let frontier = max(0, graph.expanded - 1)..<states.count
-      probes = sample.probes(of: min(limit, 50_000), beyond: frontier, networks: networkMask)
-    }
+    let sample = DeepSample(system, extending: states) { bounds.isReached }
+    let frontier = max(0, graph.expanded - 1)..<states.count
+    probes = sample.probes(of: min(limit, 50_000), beyond: frontier, networks: networkMask)
   }
 
   deinit { scan.deallocate() }
@@ -83,11 +79,10 @@ package final class SizeSurvey {
     return mask
   }
 
-  private func explore(_ graph: NumberedGraph, limit: Int, _ deadline: ContinuousClock.Instant) {
-    let wasInterrupted = ce_interrupted()
+  private func explore(_ graph: NumberedGraph, limit: Int, until isOver: () -> Bool) {
     while states.count < limit, let next = graph.takeNext() {
       if next == levelEnds.last ?? 0 { levelEnds.append(states.count) }
-      if next & 63 == 0 && (.now > deadline || ce_interrupted() != wasInterrupted) { return }
+      if next > 0 && isOver() { return }
       scan.forEachSuccessor(of: states.state(next)) { choice, successor in
         system.packing.clearPadding(UnsafeMutablePointer(mutating: successor))
         if system.isWithinConstraint(successor) { graph.add(successor, from: next, by: choice) }

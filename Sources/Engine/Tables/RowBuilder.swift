@@ -72,7 +72,9 @@ struct RowBuilder {
   /// - Parameters:
   ///   - change: Nil for an outcome that leads outside the constraint.
   ///   - projections: A bit for each valid entry of `questions`. The outcome changes no other key.
-  mutating func add(_ action: Int, _ ordinal: Int, change: ce_numbers?, projections: UInt64, firstStepProperty: Int) {
+  mutating func add(
+    _ action: Int, _ ordinal: Int, reservoir: Int, change: ce_numbers?, projections: UInt64, firstStepProperty: Int
+  ) {
     guard header.outcomeCount < Self.capacity, outcomeWords &+ 2 * Int(CE_MOST_DIMENSIONS) < Self.maxWords else {
       return isUnfit = true
     }
@@ -98,7 +100,7 @@ struct RowBuilder {
 
     guard let change, kind == CE_STEP else { return }
     steps[Int(header.stepCount)] = ce_step(
-      change: change, constraintChange: UInt32(questions[0].change), action: UInt32(action))
+      change: change, constraintChange: UInt32(questions[0].change), action: UInt16(action), reservoir: UInt16(reservoir))
     header.stepCount &+= 1
   }
 

@@ -32,6 +32,7 @@ struct RowFiller {
 
   private unowned(unsafe) let tables: TransitionTables
   private unowned(unsafe) let numbers: PartNumbers
+  private unowned(unsafe) let sample: StepSample
   private let descent: UnsafeMutablePointer<ce_descent>
   /// A packing with room for counters that are not renumbered.
   let packing: Packing
@@ -57,6 +58,7 @@ struct RowFiller {
   init(_ tables: TransitionTables, _ tracer: Tracer, _ descent: UnsafeMutablePointer<ce_descent>) {
     self.tables = tables
     numbers = tables.numbers
+    sample = tables.code.sample
     self.tracer = tracer
     self.descent = descent
     let system = tables.code.system
@@ -428,8 +430,11 @@ struct RowFiller {
       }
     }
 
+    let reservoir = sample.reservoir(ofAction: action, ordinal: ordinal, in: state)
+    // A row lists no step for an outcome that stays in its state, or leaves the constraint.
+    if changed == 0 || !isNumbered, sample.threshold(of: reservoir) != 0 { descent.pointee.noteRareStep(of: source) }
     row.add(
-      action, ordinal, change: isNumbered ? change : nil, projections: asked,
+      action, ordinal, reservoir: reservoir, change: isNumbered ? change : nil, projections: asked,
       firstStepProperty: tables.code.firstStepProperty
     )
     return true

@@ -69,6 +69,8 @@ package final class TableWorker {
     var made = ce_descent()
     made.constraintAnswers = list(constraintAnswers.count)
     made.tables = UnsafePointer(tables.shared)
+    made.thresholds = UnsafePointer(tables.code.sample.thresholds)
+    made.cacheHits = tables.code.sample.cacheHits
     made.shortBits = 1 << tables.directBits - 1
     made.sources = list(Int(CE_DESCENT_SOURCES))
     made.records = list((Int(CE_DESCENT_BATCH) + 1) * recordWords)
@@ -193,6 +195,17 @@ package final class TableWorker {
     }
   }
 
+  /// Calls the body with each source state of the last `explore` that may have a step which the `StepSample` wants.
+  package func forEachSourceToSample(_ body: (Int) -> Void) {
+    let sample = tables.code.sample
+    let hasRareAction = tables.code.actions.indices.contains {
+      descent.pointee.enabled[$0] > 0 && sample.threshold(of: StepSample.reservoir(ofAction: $0)) != 0
+    }
+    for source in 0..<descent.pointee.sourceCount where hasRareAction || descent.pointee.isRare(source) {
+      body(source)
+    }
+  }
+
   /// Compares the cached results for a source state of the last lookup with the compiled code. That lookup must have
   /// returned `done`.
   package func compare(source: Int) -> TableComparison.Result { comparison.result(at: source) }
@@ -254,4 +267,11 @@ package final class TableWorker {
   package var failedPart: SpecificationPart? {
     filler.pointee.hasFailed ? tables.code.part(of: filler.pointee.tracer.running) : nil
   }
+}
+
+extension ce_descent {
+  @inline(__always)
+  fileprivate mutating func isRare(_ source: Int) -> Bool { withUnsafeBytes(of: &hasRareStep) { $0[source] != 0 } }
+
+  mutating func noteRareStep(of source: Int) { withUnsafeMutableBytes(of: &hasRareStep) { $0[source] = 1 } }
 }

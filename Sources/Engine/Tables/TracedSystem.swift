@@ -32,6 +32,7 @@ final class TracedSystem {
   let firstStepProperty: Int
   /// Keeps the contexts of the closures alive.
   let system: TransitionSystem
+  let sample: StepSample
   private let wrappers: [ActionTable]
 
   /// - Parameter goals: The indices of the goals that have no witness yet.
@@ -39,6 +40,7 @@ final class TracedSystem {
   init(_ system: TransitionSystem, goals: [Int], isTracedByHand: Bool) throws(TableObstacle) {
     guard isTracedByHand || ce_is_instrumented() else { throw .notInstrumented }
 
+    sample = system.sample ?? StepSample(system)
     let checks = PropertyChecks(system)
     var predicates: [Predicate] = []
     let steps = checks.steps.map { check -> (holds: Closure, index: Int) in

@@ -30,7 +30,11 @@ public func check<S: ValueSpecification>(
 /// Checks a model of a specification, or runs a scenario. The model's expectation is ignored.
 public func check(_ model: Model, bounds: Bounds = Bounds()) throws(SpecificationError) -> CheckResult {
   let system = try model.lowered()
-  if let script = model.script { return ScriptRun(script, in: system).result }
+  if let script = model.script {
+    var result = ScriptRun(script, in: system).result
+    if let test = system.findHiddenInputs { result.check(test, within: SideBudget(timeout: bounds.timeout)) }
+    return result
+  }
 
   var checker = Checker(system, bounds: bounds)
   checker.options.anyMessages = model.hasAnyMessages

@@ -34,10 +34,15 @@ func simulate(
   system: TransitionSystem, _ options: SimulationOptions, maxPoolBytes: Int? = nil,
   onProgress: ((Int, Int, Duration) -> Void)? = nil
 ) -> SimulationResult {
-  var simulation = Simulation(system, options, onProgress: onProgress)
+  let budget = SideBudget(timeout: options.timeout)
+  let walked = system.findHiddenInputs != nil && system.hasPooledValues ? system.sampling() : system
+  var simulation = Simulation(walked, options, onProgress: onProgress)
   simulation.maxPoolBytes = maxPoolBytes
   simulation.lassoSearch = Checker.lassos
   var result = simulation.run()
-  if let find = system.findHiddenInputs { result.check(find) }
+  if let test = system.findHiddenInputs {
+    if budget.isExhausted { budget.allow(max(.seconds(1), result.elapsed / 10)) }
+    result.check(test, on: walked.sample, within: budget)
+  }
   return result
 }

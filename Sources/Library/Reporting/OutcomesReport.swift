@@ -14,6 +14,7 @@ public struct OutcomesReport: @unchecked Sendable {
   /// A fair behaviour in which the outcome is never decided.
   public var undecided: Report.Trace?
   package var fixedInputs: [FixedInput] = []
+  package var notes: [String] = []
 
   public init(
     _ outcomes: Outcomes, specification: String, model: String, constants: [(name: String, value: Value)]
@@ -32,6 +33,7 @@ extension OutcomesReport {
   public func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
     let size = "\(counted(outcomes.states, "state")), \(counted(outcomes.transitions, "transition"))"
     var lines = [style.heading(specification), "  \(style.heading(model)): \(size)\(fixedInputs.clause)"]
+    lines += notes.map { "    \(style.dim($0))" }
     if outcomes.statesOutsideConstraint > 0 {
       let subject = counted(outcomes.statesOutsideConstraint, "state is", "states are")
       lines.append("    \(subject) outside the state constraint; every goal counts as reachable from there")
@@ -99,7 +101,7 @@ extension OutcomesReport: JSONRecord {
     .key("constants", \.constants.object), .key("states", \.outcomes.states),
     .key("statesOutsideConstraint", \.outcomes.statesOutsideConstraint), .key("transitions", \.outcomes.transitions),
     .key("goals", \.outcomes.goals), .key("valences", \.outcomes.valences), .key("decisions", \.outcomes.decisions),
-    .key("postponable", \.postponable), .key("undecided", \.undecided), .sparse("assumes", \.fixedInputs),
+    .key("postponable", \.postponable), .key("undecided", \.undecided), .sparse("assumes", \.fixedInputs), .sparse("notes", \.notes),
   ]
 
   private var postponable: JSON {

@@ -33,6 +33,8 @@ extension Report: JSONRecord {
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
     .sparse("unselected", \.facts.unselected), .sparse("declared", \.declaredProperties),
     .sparse("cores", \.facts.coreCount),
+    .sparse("symmetrySampled", \.facts.isSymmetrySampled) { $0.facts.isSymmetrySampled },
+    .sparse("unfinishedWork", \.facts.unfinishedWork), .sparse("sideSeconds", \.facts.sideSeconds),
     .sparse("plan", \.facts.plan),
     .sparse("mayStopEverywhere", \.facts.mayStopEverywhere) { $0.facts.mayStopEverywhere },
   ]
@@ -80,6 +82,11 @@ extension Report.Remark: JSONRecord {
   package static let keys: [JSONKey<Self>] = [
     .key("line", \.line), .key("text", \.text), .sparse("remedy", \.remedy), .sparse("file", \.file),
   ]
+}
+
+extension SideWork.Unfinished: JSONRecord {
+  package static let blank: Self = Self(.preparation, .share)
+  package static let keys: [JSONKey<Self>] = [.key("work", \.work), .key("reason", \.reason)]
 }
 
 extension Report.Scenario: JSONRecord {
@@ -233,3 +240,5 @@ extension Report.Line: JSONRepresentable {
 
 extension Report.ConditionCoverage.Outcome: JSONScalar {}
 extension FixedInput: JSONScalar {}
+extension SideWork: JSONScalar {}
+extension SideWork.Reason: JSONScalar {}

@@ -140,6 +140,7 @@ extension Report {
 
   package var specificationNotes: [String] {
     specificationRemarks.filter { $0.remedy == nil }.map { "\($0.text) (\($0.file ?? specification):\($0.line))" }
+      + facts.unfinishedWork.notes
   }
 
   /// The behaviours that the model leaves out, each with advice on how to add it. They matter only if the model holds.
@@ -206,7 +207,7 @@ extension CheckResult: CustomStringConvertible {
     let report = Report(
       self, specification: "", model: "check", allocations: [],
       expectation: .blank, abridgesTraces: true)
-    let summary = [report.headline(.plain), report.counts()] + report.notesOnFixedInputs
+    let summary = [report.headline(.plain), report.counts()] + report.notesOnFixedInputs + remarks.map(\.text) + facts.unfinishedWork.notes
     return (summary + (report.counterexample?.text(.plain) ?? [])).joined(separator: "\n")
   }
 }

@@ -37,6 +37,7 @@ public struct SimulationReport: Equatable, Sendable {
   public var expectation: Report.Expectation = .blank
   package var quantities: [Quantity] = []
   package var fixedInputs: [FixedInput] = []
+  package var notes: [String] = []
 
   public struct Property: Equatable, Sendable {
     public var name: String = ""
@@ -94,6 +95,7 @@ extension SimulationReport {
     lengths = result.lengths
     endings = result.endings
     origin = result.origin
+    notes = result.notes
     checksLiveness = result.checksLiveness
 
     properties = result.properties.map {

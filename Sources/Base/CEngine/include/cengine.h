@@ -167,7 +167,7 @@ int ce_processors(void);
 /// Like `poll` for one descriptor: positive if a read will not block, 0 if the time has run out.
 int ce_wait_for_input(int descriptor, int milliseconds);
 
-/// The memory footprint of this process on macOS in bytes, including compressed pages. Returns 0 on other systems.
+/// The resident memory of this process in bytes, or 0 if it is unknown. On macOS it includes compressed pages.
 int64_t ce_memory_footprint(void);
 
 /// Forces the portable code (true) or lets the processor decide (false). For tests.

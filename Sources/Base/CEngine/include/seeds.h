@@ -44,8 +44,8 @@ void ce_select_tables(bool own, uintptr_t site, const ce_code_range *importedCod
 /// has selected some tables.
 uintptr_t ce_seen_site(ptrdiff_t index);
 
-/// Whether new tables are left alone. This is false at the start of a round.
-void ce_ignore_tables(bool isOn);
+/// Whether new tables are left alone. This is false at the start of a round. Returns the earlier setting.
+bool ce_ignore_tables(bool isOn);
 
 /// The storage of a table that was recorded in this round, or NULL if there are no more.
 void *ce_recorded_table(ptrdiff_t index);

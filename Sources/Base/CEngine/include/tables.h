@@ -108,7 +108,8 @@ typedef struct {
 
 typedef struct {
   ce_numbers change;
-  uint32_t constraintChange, action;
+  uint32_t constraintChange;
+  uint16_t action, reservoir;  // the reservoir is that of the instance in the search's `StepSample`
 } ce_step;
 
 enum { CE_SHARED_ANSWER_BITS = 17 };
@@ -199,6 +200,11 @@ typedef struct {
   size_t stepCount;
   bool hasLongSuccessor;  // whether a successor has a bit outside `shortBits`
   uint64_t shortBits;
+
+  // These arrays belong to the `StepSample`, and have an entry for each reservoir.
+  const uint64_t *thresholds;
+  uint64_t *cacheHits;
+  bool hasRareStep[CE_DESCENT_SOURCES];  // whether a source has a step whose reservoir is open
 
   ce_listed *listed;
   size_t listedCount;

@@ -1,3 +1,4 @@
+import CDistCheckEngine
 import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
@@ -12,8 +13,10 @@ struct SpecificationProcess: Sendable {
   var role = ChildProcess.Role.reporting
 
   /// Makes hashing deterministic, so that a specification that depends on the order of a standard `Set` behaves the
-  /// same in every run.
-  static let environment: [String: String] = ["SWIFT_BACKTRACE": "enable=no", "SWIFT_DETERMINISTIC_HASHING": "1"]
+  /// same in every run. A model that reads the clock when it is set up gets the same time in all processes.
+  static let environment: [String: String] = [
+    "SWIFT_BACKTRACE": "enable=no", "SWIFT_DETERMINISTIC_HASHING": "1", "DISTCHECK_START_TIME": "\(ce_real_time())",
+  ]
 
   /// When to kill a process that has not stopped by itself.
   struct Deadline: Sendable {

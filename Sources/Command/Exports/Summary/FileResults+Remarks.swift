@@ -72,8 +72,11 @@ extension FileResults {
   /// model.
   var assumptions: [String] {
     let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
+    let isSampled = holding.contains { models[$0].report!.facts.isSymmetrySampled }
     return sentence("Different fairness is assumed", fair.filter { models[$0].hasOtherFairness })
-      + sentence("Symmetry is assumed", holding.filter { models[$0].report!.reductions.contains("symmetry") })
+      + sentence(
+        isSampled ? "Symmetry was tested on a sample, and is assumed" : "Symmetry is assumed",
+        holding.filter { models[$0].report!.reductions.contains("symmetry") })
   }
 
   var ignoredDeadlocks: [String] {

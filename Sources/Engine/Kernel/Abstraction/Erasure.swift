@@ -61,9 +61,14 @@ extension Erasure {
   ///
   /// - Returns: The step in which an action reads a ghost field, if a walk takes one.
   package func learnFromWalks(of system: TransitionSystem, checksLiveness: Bool) -> CheckResult.Fault? {
-    let limit = EvaluationLimit(.seconds(5))
-    defer { limit.end() }
+    SideBudget.current.run(.preparation, atMost: .seconds(5)) {
+      learnFromWalks(of: system, checksLiveness: checksLiveness, until: $0)
+    }
+  }
 
+  private func learnFromWalks(of system: TransitionSystem, checksLiveness: Bool, until limit: EvaluationLimit)
+    -> CheckResult.Fault?
+  {
     var erased = erasing(system)
     var number = 0
     // First run the actions without evaluating properties. Once a property has read a ghost field, the field is stored,

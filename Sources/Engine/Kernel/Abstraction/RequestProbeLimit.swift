@@ -35,9 +35,9 @@ package struct RequestProbeLimit {
   package func run(_ probes: Probes, _ context: UnsafeMutableRawPointer) -> Bool {
     guard ce_load(spentNanoseconds) < Self.allowedNanoseconds else { return false }
 
-    let start = ContinuousClock.now
+    let start = ce_real_time()
     var outcome = attempt(probes, context)
-    if outcome != CE_OK || ContinuousClock.now - start > threshold {
+    if outcome != CE_OK || .nanoseconds(ce_real_time() - start) > threshold {
       // The delay may only mean that the thread was waiting for a processor. So run the probes again, and measure the
       // processor time that they use.
       let before = processorTimeAfterSignals()

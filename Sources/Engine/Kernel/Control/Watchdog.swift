@@ -25,11 +25,13 @@ package final class Watchdog {
     let control: UnsafeMutablePointer<SearchControl>
     let deadline: ContinuousClock.Instant?
     let identity: UInt64
+    let maxResidentBytes: Int
+    let obeysInterrupts: Bool
   }
 
-  package init(_ control: UnsafeMutablePointer<SearchControl>, deadline: ContinuousClock.Instant?) {
+  package init(_ control: UnsafeMutablePointer<SearchControl>, deadline: ContinuousClock.Instant?, maxResidentBytes: Int = .max, obeysInterrupts: Bool = true) {
     identity = UInt64(UInt(bitPattern: control))
-    shared = .copying([Shared(control: control, deadline: deadline, identity: identity)])
+    shared = .copying([Shared(control: control, deadline: deadline, identity: identity, maxResidentBytes: maxResidentBytes, obeysInterrupts: obeysInterrupts)])
     // A search that is called as a library and has no deadline needs no watchdog.
     guard deadline != nil || ce_catches_interrupts() else { return }
     thread = SystemThread { [shared] in Watchdog.main(shared) }
@@ -58,7 +60,10 @@ package final class Watchdog {
 
     shared.pointee.condition.lock()
     while !shared.pointee.isOver {
-      if ce_interrupted() { control.pointee.request(.interrupt) }
+      if ce_interrupted() && shared.pointee.obeysInterrupts { control.pointee.request(.interrupt) }
+      if shared.pointee.maxResidentBytes != .max && ce_memory_footprint() > shared.pointee.maxResidentBytes {
+        control.pointee.request(.memory)
+      }
       if let deadline = shared.pointee.deadline, ContinuousClock.now >= deadline { control.pointee.request(.timeout) }
       if phase != control.pointee.phase {
         phase = control.pointee.phase

@@ -165,6 +165,8 @@ public struct CheckResult {
   public var unfinished: String?
   package var remarks: [(location: SourceLocation, text: String)] = []
   package var omissions: [Omission] = []
+  /// The steps that the search has sampled, until they have been tested for hidden inputs.
+  package var sample: StepSample?
   /// The model's probabilistic quantities. The command computes them after the search.
   package var questions: [Question] = []
   /// The number of steps taken, if this is the result of a scenario instead of a search.
@@ -199,6 +201,7 @@ extension CheckResult {
   package init(_ system: TransitionSystem, _ coverage: [ActionCoverage]) {
     isSymmetric = system.isSymmetric
     isReduced = system.reductions.relation != nil
+    sample = system.sample
     facts.start = system.start
     facts.fixedInputs = system.fixedInputs
     facts.lemmas = system.lemmas

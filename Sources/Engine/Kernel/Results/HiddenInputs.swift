@@ -1,67 +1,102 @@
 /// The result of testing whether a model's behaviour depends on anything but its state: the iteration order of a set,
-/// a hash value, a random number, a global variable or a bit field. A search sees only one value of each such *hidden input*.
+/// a hash value, a random number, the clock, a global variable or a bit field. A run sees only one value of each such
+/// *hidden input*.
 package struct HiddenInputs {
+  package typealias Test = (Scope, StepSample?, SideBudget) -> HiddenInputs
+  package typealias Remark = (location: SourceLocation, text: String)
+
   package enum Scope {
-    /// The reachable states, or a sample of them.
+    /// The reachable states, or some of them and the run's `StepSample`.
     case reachable
-    /// A sample of the states in which the run has taken steps.
+    /// Only the run's `StepSample`.
     case visited
     case traces([Trace])
-    /// Like `reachable`, but the test looks only for random numbers that imported code may have drawn.
-    case randomNumbers
+    /// The run has failed, perhaps because of a random number or the clock. The test looks only for those two.
+    case failure(Trace?)
+    /// No state is tested, because those of the run depend on timing.
+    case nothing
 
-    package var isOnlyRandomNumbers: Bool { if case .randomNumbers = self { true } else { false } }
+    package var isFailure: Bool { if case .failure = self { true } else { false } }
     package var isReachable: Bool { if case .reachable = self { true } else { false } }
   }
 
   /// The part of the specification that depends on a hidden input, if one was found.
   package var fault: CheckResult.Fault?
-  /// What the test has left out.
-  package var remarks: [(location: SourceLocation, text: String)] = []
-  package var isInterrupted: Bool = false
+  /// What any result of the run has to be read with.
+  package var warnings: [Remark] = []
+  /// What a result without a violation assumes.
+  package var assumptions: [Remark] = []
+  /// Which states and orders the test has left out. These matter only to a run that has explored all states.
+  package var gaps: [Remark] = []
 
   package init() {}
+
+  /// The remarks for a run that has not explored all states, and the tests that it has not finished.
+  package func notes(_ budget: SideBudget) -> [String] {
+    (warnings + assumptions).map(\.text) + budget.unfinished.notes
+  }
+}
+
+extension [SideWork.Unfinished] {
+  /// A sentence for each test that a verdict lacks. One sentence covers those that only the command can run.
+  package var notes: [String] {
+    let own = filter { $0.work.guardsVerdict && $0.reason != .inLibrary }.map(\.note)
+    return own + [first { $0.reason == .inLibrary }?.note].compactMap(\.self)
+  }
 }
 
 extension CheckResult {
-  /// Withdraws the verdict if it depends on a hidden input.
+  /// Withdraws the verdict if it depends on a hidden input, or if a limit has stopped the test for those.
   ///
   /// Only states that do not depend on the timing of threads are tested, so that the verdict is repeatable.
-  package mutating func check(_ findHiddenInputs: (HiddenInputs.Scope) -> HiddenInputs) {
-    let scope: HiddenInputs.Scope
-    switch verdict {
-    case .holds: scope = .reachable
-    case .violated: scope = violated.allSatisfy { $0.trace == nil } ? .reachable : .traces(violated.compactMap(\.trace))
-    case .inconclusive where stopReason == .maxDepth || stopReason == nil: scope = .visited
-    case .specificationError where fault?.fault.message.hasPrefix(Flaw.nondeterminism) == true: scope = .randomNumbers
-    case .inconclusive, .specificationError: return
-    }
-
+  package mutating func check(_ test: HiddenInputs.Test, within budget: SideBudget) {
     let start = ContinuousClock.now
-    let found = findHiddenInputs(scope)
+    let found = test(scopeOfHiddenInputs, sample, budget)
     elapsed += .now - start
-    if holds { remarks += found.remarks }
-    guard found.fault != nil || found.isInterrupted && holds else { return }
+    sample = nil
+    facts.unfinishedWork = budget.unfinished
+    if found.fault == nil { remarks += found.warnings + (holds ? found.assumptions + found.gaps : []) }
+    guard found.fault != nil || holds && budget.stopReason != nil else { return }
 
     fault = found.fault
+    isEngineFault = false
     verdict = fault == nil ? .inconclusive : .specificationError
-    if fault == nil { stopReason = .interrupt }
-    isComplete = false
+    if fault == nil { stopReason = budget.stopReason } else { isComplete = false }
     for index in properties.indices where properties[index].verdict != .leftOut {
       properties[index].verdict = .inconclusive
       properties[index].trace = nil
+    }
+  }
+
+  private var scopeOfHiddenInputs: HiddenInputs.Scope {
+    let traces = violated.compactMap(\.trace) + [scenarioTrace].compactMap(\.self)
+    return switch verdict {
+    case .holds, .violated: traces.isEmpty ? .reachable : .traces(traces)
+    case .inconclusive: stopReason == .maxDepth || stopReason == nil ? .visited : .nothing
+    case .specificationError: .failure(fault?.trace)
     }
   }
 }
 
 extension SimulationResult {
   /// Reports an evaluation error if the walks depend on a hidden input.
-  package mutating func check(_ findHiddenInputs: (HiddenInputs.Scope) -> HiddenInputs) {
-    guard fault == nil, stopReason != .interrupt,
-      let found = findHiddenInputs(counterexample.map { .traces([$0]) } ?? .reachable).fault
-    else { return }
+  package mutating func check(_ test: HiddenInputs.Test, on sample: StepSample?, within budget: SideBudget) {
+    let scope: HiddenInputs.Scope =
+      if stopReason == .interrupt {
+        .nothing
+      } else if let fault {
+        .failure(fault.trace)
+      } else {
+        counterexample.map { .traces([$0]) } ?? .reachable
+      }
+    let found = test(scope, sample, budget)
+    guard found.fault != nil else {
+      notes = found.notes(budget)
+      if verdict == .inconclusive && budget.stopReason == .interrupt { stopReason = .interrupt }
+      return
+    }
 
-    fault = found
+    fault = found.fault
     verdict = .specificationError
     origin = nil
     for index in properties.indices where properties[index].verdict == .violated {

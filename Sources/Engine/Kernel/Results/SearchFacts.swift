@@ -38,6 +38,11 @@ package struct SearchFacts: Equatable, Sendable {
   /// The name of the view that the verdict depends on, if any.
   package var view: String?
   package var fixedInputs: [FixedInput] = []
+  /// Whether the search used symmetry, and tested it on only some of its states.
+  package var isSymmetrySampled: Bool = false
+  package var unfinishedWork: [SideWork.Unfinished] = []
+  /// The time of all side work, if the run was long enough for that to be limited to a share.
+  package var sideSeconds: Double?
   /// The scenario or replay token whose last state the search started from, if any.
   package var start: String?
   /// The fields that make the state space large, or nil if they were not analysed.

@@ -83,6 +83,8 @@ public struct SimulationResult {
   public var endings: Endings = Endings()
   public var origin: Origin?
   public var elapsed: Duration = .zero
+  /// What the test for hidden inputs has assumed, or has not finished.
+  package var notes: [String] = []
   public var peakMemory: Int = 0
   public var constants: [(name: String, value: Value)]
   public var properties: [Property]

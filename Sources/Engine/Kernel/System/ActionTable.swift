@@ -80,8 +80,6 @@ public struct ActionTable {
   package var rate: ((_ state: UnsafeRawPointer, _ instance: Int) -> Fraction)?
   /// In a probabilistic specification, the outcomes that the ordinals stand for.
   package var outcomes: OutcomeTable?
-  /// A sample of the states in which the action has been taken. Only states with pooled values are sampled.
-  package var visited: VisitedStates?
   package var compatibility: Compatibility = Compatibility()
 
   public init(

@@ -43,7 +43,9 @@ public struct TransitionSystem {
   /// Nil if the system's states have no pooled values.
   package var poolUsage: PoolUsage?
   /// Runs after a search. Nil if the caller of the search looks for hidden inputs itself.
-  package var findHiddenInputs: ((HiddenInputs.Scope) -> HiddenInputs)?
+  package var findHiddenInputs: HiddenInputs.Test?
+  /// The steps that the current run has sampled. Each search has its own.
+  package var sample: StepSample?
   package var fixedInputs: [FixedInput] = []
   package var renumber: ((UnsafeMutableRawPointer) -> Void)?
   /// The scenario or replay token whose last state replaces the specification's initial states, if any.

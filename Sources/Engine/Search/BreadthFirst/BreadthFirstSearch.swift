@@ -231,7 +231,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
 
     if isAbandoned { return }
-    checkDeterminismAgain()
+    checkSamplesAtEnd()
     isExplored = !isStopped
     if isStopped { endEarly() }
 
@@ -361,7 +361,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if !settleNextLevel() { return }
     beginWriting(depth: depth + 2)
     noteSums()
-    if depth & (depth - 1) == 0 { checkDeterminismAgain() }
+    checkSamplesOfLevel()
 
     frontier = next
     next = Frontier()
@@ -431,13 +431,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     if reports { pause() }
     if byteCount + bytes > bounds.memory { return true }
     return stopReason == .interrupt || stopReason == .timeout
-  }
-
-  func checkDeterminismAgain() {
-    for expander in expanders {
-      expander.worker.samples.checkDeterminismAgain()
-      if let (flaw, position) = expander.workerState.pointee.findings.flaw { findings.note(flaw, at: position) }
-    }
   }
 
   func setGoals() {

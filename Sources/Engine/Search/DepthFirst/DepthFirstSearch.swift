@@ -159,6 +159,8 @@ final class DepthFirstSearch {
     expander.worker.samples.checkSymmetry()
     expander.worker.samples.checkDeterminism()
     advance()
+    // A path can be built only to the state that was expanded last, so only first firings are tested.
+    expander.worker.samples.checkFirstFirings()
   }
 
   private func advance() {

@@ -55,7 +55,7 @@ extension Rank {
     let isCut = search.isStopped
     exchange.endLevel()
     if search.stopReason != .disk && search.spiller?.failure == nil { _ = search.settleNextLevel() }
-    if !isCut && search.depth & (search.depth - 1) == 0 { search.checkDeterminismAgain() }
+    if !isCut { search.checkSamplesOfLevel() }
 
     if let refusal = behaviour.disagreement(search, world) {
       diskFailure = refusal
@@ -114,7 +114,8 @@ extension Rank {
 
   private func finish(_ search: BreadthFirstSearch<some StateStore>) {
     if search.isExplored {
-      search.checkDeterminismAgain()
+      search.checkSamplesAtEnd()
+      gatherSample(of: search)
       _ = exchangeSummaries(search)
     }
     // Even a search that stopped at a bound may contain a lasso.
@@ -129,6 +130,25 @@ extension Rank {
     }
     let isOpen = search.isFollowedByChecks || obstacles.contains(.stopped) || obstacles.contains(.memory)
     if !search.isExplored || isOpen { writeCheckpoint(search) }
+  }
+
+  /// Adds the firings that the other ranks have sampled to the sample of rank 0, which tests them for hidden inputs. This
+  /// is a collective operation.
+  private func gatherSample(of search: BreadthFirstSearch<some StateStore>) {
+    let sample = search.workers[0].workspace.sample
+    let contents = sample.contents
+    let firings = (contents.ofRareActions + contents.ofRareInstances).joined().prefix(1_024)
+    world.shareValues(of: firings.flatMap { search.packing.pack($0.state) }, in: search.system)
+
+    let own = firings.flatMap { [$0.choice.action.word, $0.choice.ordinal.word, $0.hash] + $0.state }
+    let size = 3 + search.packing.stateWords
+    for words in world.allGather(own).dropFirst() where world.rank == 0 {
+      for start in stride(from: 0, to: words.count, by: size) {
+        let choice = Path.Choice(action: Int(words[start]), ordinal: Int(words[start + 1]))
+        let state = Array(words[start + 3..<start + size])
+        ignoringTraps { sample.offer(choice, in: state, hash: words[start + 2]) }
+      }
+    }
   }
 
   private func checkLiveness(_ search: BreadthFirstSearch<some StateStore>) {

@@ -198,6 +198,7 @@ final class Expander<Store: StateStore> {
     }
 
     checkStopping(sourceCount: sourceCount)
+    if worker.sampler.seeksReaders() { worker.sampler.offerReaders(among: 0..<sourceCount) }
     if let guardFilter = worker.guardFilter, guardFilter.countSkips() > 0 {
       worker.cycleHints.pointee.isAcyclicSoFar = false
     }
@@ -396,6 +397,7 @@ final class Expander<Store: StateStore> {
     }
 
     workerState.pointee.isPrepared = true
+    worker.sampler.offerGatheredSteps()
     worker.samples.sums?.add(block, runCount: workerState.pointee.runCount)
     router?.route(
       block, count: workerState.pointee.count, depth: workerState.pointee.depth, coverage: workerState.pointee.coverage)

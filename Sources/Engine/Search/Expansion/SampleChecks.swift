@@ -4,10 +4,14 @@ import DistCheckSymmetry
 
 /// Tests the assumptions of a search on a sample of one worker's states, or on all of them in the self-check.
 final class SampleChecks: WorkerFeature {
+  /// Symmetry is tested in every state until this many are stored.
+  static let allOrbitsTested: Int = 10_000
+
   let workspace: WorkerBlock
   let determinism: DeterminismCheck
   let sums: EvaluationSums?
   private let symmetryCheck: SymmetryCheck?
+  private lazy var firingCheck: FiringCheck = FiringCheck(workspace.system, determinism, symmetryCheck)
   /// The number of permutations in the symmetry group, capped at 120.
   private let orbitSize: Int
   private let reductionCheck: ReductionCheck?
@@ -56,6 +60,28 @@ final class SampleChecks: WorkerFeature {
     workerState.pointee.unfinished = StateEvaluation.name(of: part, in: workspace.system)
   }
 
+  /// Tests the first firings that the level has added to the `StepSample`. No worker may be running.
+  func checkFirstFirings() {
+    let hasTestedSymmetry = workerState.pointee.storedBefore < Self.allOrbitsTested || sums != nil
+    for (firing, isRare) in workspace.sample.endLevel() where !control.pointee.isLeft {
+      check(firing, isRare: isRare, testsSymmetry: isRare || !hasTestedSymmetry)
+    }
+  }
+
+  /// Tests the rest of the `StepSample`, when the search is over.
+  func checkLaterFirings() {
+    for firing in workspace.sample.takeUntested() where !control.pointee.isLeft {
+      check(firing, isRare: false, testsSymmetry: workerState.pointee.storedBefore >= Self.allOrbitsTested)
+    }
+  }
+
+  private func check(_ firing: StepSample.Firing, isRare: Bool, testsSymmetry: Bool) {
+    guard let flaw = firingCheck.flaw(of: firing, isRare: isRare, testsSymmetry: testsSymmetry) else { return }
+    let parent = firing.origin.logEntry.map { ParentPointer(entry: $0) }
+    workerState.pointee.findings.note(
+      flaw, at: .state(workspace.packing.pack(firing.state), depth: firing.origin.depth, parent))
+  }
+
   func checkDeterminismAgain() {
     if let (flaw, position) = determinism.examineAgain() { workerState.pointee.findings.note(flaw, at: position) }
   }
@@ -68,7 +94,7 @@ final class SampleChecks: WorkerFeature {
   /// - Parameter isSample: Whether the sources are a sample already.
   func checkSymmetry(isSample: Bool = false) {
     guard symmetryCheck != nil else { return }
-    let isThorough = workerState.pointee.storedBefore < 10_000 || sums != nil
+    let isThorough = workerState.pointee.storedBefore < Self.allOrbitsTested || sums != nil
     let rate: UInt64 = isSample ? 1 : samplesSymmetryOften ? 64 : 1024
     // Try extra permutations in a small model, where one random permutation per state would test too little.
     let further = min(orbitSize - 1, max(sums == nil ? 0 : 5, 600 / max(1, workerState.pointee.storedBefore)))

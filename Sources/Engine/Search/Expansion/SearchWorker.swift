@@ -7,6 +7,7 @@ final class SearchWorker {
   let workspace: WorkerBlock
   let recovery: ErrorRecovery
   let stopping: StoppingCheck
+  let sampler: StepSampler
   let samples: SampleChecks
   let stepScreen: StepScreen?
   let tabled: TabledExpansion
@@ -28,6 +29,7 @@ final class SearchWorker {
     stopping = StoppingCheck(workspace, writtenActions: setup.writtenActions)
     selection = workspace.system.reductions.relation.map { StepSelection($0, workspace) }
     coverCheck = setup.coverIndex.map { CoverCheck($0, workspace.system) }
+    sampler = StepSampler(workspace)
     samples = SampleChecks(
       workspace, selection?.chooser, checksItself: checksItself, sumsSteps: setup.options.sumsSteps)
     stepScreen = checksItself ? nil : StepScreen(workspace)
@@ -40,6 +42,7 @@ final class SearchWorker {
     workspace.deallocate()
     recovery.state.deallocate()
     stopping.deallocate()
+    sampler.deallocate()
     samples.deallocate()
     stepScreen?.deallocate()
     tabled.deallocate()

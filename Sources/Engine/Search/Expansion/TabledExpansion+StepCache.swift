@@ -20,7 +20,9 @@ extension TabledExpansion {
     guard succeeds(cache, expander, { [self] in judgeNewStates(contents) && checkStopping(cache) }) else { return }
     noteFindings(cache)
     for source in scratch.stalls.elements { confirmStall(source, expander) }
-    compareWithCode(expander) { source in
+    sampled.removeAll()
+    for source in 0..<count where cache.sources.base[source].isSampled { sampled.append(source) }
+    compareWithCode(expander, isSampled: { cache.sources.base[$0].isSampled(action: $1) }) { source in
       let fact = cache.contradiction(inSource: source, key: sources[source], workspace.canonicalizer)
       return fact.map { .contradicts(.tablesDisagree(about: $0.rawValue, cache: .stepCache)) } ?? .agrees
     }

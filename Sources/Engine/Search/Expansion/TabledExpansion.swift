@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckKernel
+import DistCheckRuntime
 import DistCheckTables
 
 /// Explores a block with the transition cache (`TransitionTables`) or the step cache (`StepCache`). If the block has a
@@ -19,6 +20,8 @@ final class TabledExpansion: WorkerFeature {
   let sources: UnsafeMutablePointer<UInt64> = .allocate(capacity: Int(CE_DESCENT_SOURCES))
   @exclusivity(unchecked) private(set) var sourceCount: Int = 0
   let scratch: Scratch = Scratch()
+  /// The sources of the current block that may have a step which the `StepSample` wants.
+  let sampled: FlatList<Int> = FlatList()
   @exclusivity(unchecked) private(set) var exploredStates: Int = 0
   /// The number of states explored with either cache, and the index of the next one to compare with the compiled code.
   @exclusivity(unchecked) private var cachedStates: Int = 0
@@ -44,6 +47,7 @@ final class TabledExpansion: WorkerFeature {
   func deallocate() {
     sources.deallocate()
     scratch.deallocate()
+    sampled.deallocate()
   }
 
   func startBlock(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int, _ expander: Expander<some StateStore>) {
@@ -100,7 +104,9 @@ final class TabledExpansion: WorkerFeature {
       descent.pointee.keys, count: claim, labels: descent.pointee.labels, label: label, keys.table, expander)
     ce_count_deeper_steps(descent, UInt8(label))
     gatherStoppingFacts(keys, expander)
-    compareWithCode(expander) { source in
+    sampled.removeAll()
+    keys.worker.forEachSourceToSample { sampled.append($0) }
+    compareWithCode(expander, isSampled: { _, _ in true }) { source in
       switch keys.worker.compare(source: source) {
       case .agrees: .agrees
       case .postponed: .postponed
@@ -224,30 +230,50 @@ final class TabledExpansion: WorkerFeature {
     return inserted
   }
 
-  /// Compares a cache with the compiled code on a sample of the source states, and runs the usual self-checks on that
-  /// sample.
-  func compareWithCode(_ expander: Expander<some StateStore>, _ compare: (_ source: Int) -> Comparison) {
+  /// Adds the steps of the `sampled` sources to the `StepSample`, and compares a cache with the compiled code. The
+  /// comparison covers the first firings of each action and instance, and some other sources.
+  func compareWithCode(
+    _ expander: Expander<some StateStore>, isSampled: (_ source: Int, _ action: Int) -> Bool,
+    _ compare: (_ source: Int) -> Comparison
+  ) {
+    let sampler = expander.worker.sampler
+    defer { workerState.pointee.sourceCount = 0 }
+    func load(_ source: Int) { expander.begin(sources + source, count: 1, depth: workerState.pointee.depth) }
+
+    if sampler.seeksReaders() {
+      expander.begin(sources, count: sourceCount, depth: workerState.pointee.depth)
+      sampler.offerReaders(among: 0..<sourceCount)
+    }
+    for source in sampled.elements where !control.pointee.isLeft {
+      load(source)
+      if sampler.offerSteps(ofSource: 0, where: { isSampled(source, $0) }) { note(compare(source)) }
+    }
+
     let first = cachedStates
     while nextComparison < first + sourceCount {
       let source = nextComparison - first
       // Compare often at first, so that even a small search is tested.
       nextComparison += min(comparisonInterval, 1 + nextComparison / 4)
-      expander.begin(sources + source, count: 1, depth: workerState.pointee.depth)
+      load(source)
       if !samples.samplesSymmetryOften { samples.checkSymmetry(isSample: true) }
       samples.checkCanonical(source: 0)
 
-      // A nondeterministic specification disagrees with any cache, so check for that first and report it as the cause.
-      var flaw = samples.determinism.examine(block.packedSources, workspace.position(ofSource: 0))
+      let flaw = samples.determinism.examine(block.packedSources, workspace.position(ofSource: 0))
       let result = flaw == nil ? compare(source) : .agrees
       if case .postponed = result { nextComparison = first + source + 1 }
-      if case .contradicts(let disagreement) = result, !control.pointee.isStopped {
-        for _ in 0..<1000 where flaw == nil {
-          flaw = samples.determinism.examine(block.packedSources, workspace.position(ofSource: 0))
-        }
-        flaw = flaw ?? samples.asymmetry(of: 0, isThorough: true, seed: 0) ?? disagreement
-      }
       workspace.note(flaw, atSource: 0)
-      workerState.pointee.sourceCount = 0
+      note(result)
     }
+  }
+
+  /// Reports a contradiction in the state that is loaded as the only source.
+  private func note(_ comparison: Comparison) {
+    guard case .contradicts(let disagreement) = comparison, !control.pointee.isStopped else { return }
+    // A nondeterministic or asymmetric specification disagrees with any cache, and is then reported as the cause.
+    var flaw: Flaw?
+    for _ in 0..<1000 where flaw == nil {
+      flaw = samples.determinism.examine(block.packedSources, workspace.position(ofSource: 0))
+    }
+    workspace.note(flaw ?? samples.asymmetry(of: 0, isThorough: true, seed: 0) ?? disagreement, atSource: 0)
   }
 }

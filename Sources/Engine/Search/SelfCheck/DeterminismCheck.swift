@@ -6,7 +6,7 @@ import DistCheckSystem
 /// sample, and the self-check tests all states.
 ///
 /// Each worker has its own check. The sample consists of the initial states (at most 1,024 per worker), the worker's
-/// first states, and then about one state in a thousand. The very first states are evaluated several times, so that a
+/// first states, the `StepSample`, and about one state in a thousand. The very first states are evaluated several times, so that a
 /// guard that tosses a coin is noticed even in a model with two states. A few are kept and evaluated again at later
 /// levels and at the end, to catch results that depend on the number of calls. Rare nondeterminism can still be missed.
 ///
@@ -66,6 +66,16 @@ final class DeterminismCheck {
     if evaluation.isUnfinished { return nil }
     if kept.count < Self.keptStates { kept.append((state, first, position())) }
     return restored(state)
+  }
+
+  /// Evaluates one action several times.
+  func examine(action: Int, in state: [UInt64], rounds: Int) -> Flaw? {
+    guard let first = evaluation.result(ofAction: action, in: state, repeats: false) else { return nil }
+    for _ in 0..<rounds {
+      guard let again = evaluation.result(ofAction: action, in: state, repeats: true) else { return nil }
+      if again != first { return .notDeterministic(StateEvaluation.name(of: action, in: system)) }
+    }
+    return nil
   }
 
   /// - Parameter sums: Accumulates hashes of the truth values, so that builds can be compared.

@@ -87,6 +87,14 @@ final class StateEvaluation {
     evaluate((isWithin ? 0 : system.actions.count)..<constraint, of: state, found: found)
   }
 
+  /// The hash of one action in a state within the constraint, or nil if its evaluation was abandoned.
+  func result(ofAction action: Int, in state: [UInt64], repeats: Bool) -> UInt64? {
+    workerState.pointee.repeats = repeats
+    isUnfinished = false
+    evaluate(action..<action + 1, of: state, found: nil)
+    return Stopwatch.hasExpired || isUnfinished ? nil : hashes[action]
+  }
+
   private func evaluate(_ parts: Range<Int>, of state: [UInt64], found: ((UnsafePointer<UInt64>) -> Void)?) {
     assert(parts.lowerBound >= 0 && parts.upperBound <= count)
     workerState.pointee.part = parts.lowerBound

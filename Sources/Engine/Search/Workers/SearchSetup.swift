@@ -1,6 +1,7 @@
 import DistCheckKernel
 
 struct SearchSetup {
+  /// The system has a `sample` that no other search uses.
   let system: TransitionSystem
   let plan: SearchPlan
   /// Thresholds and other details. Only `plan` decides whether a feature is used.
@@ -16,4 +17,6 @@ struct SearchSetup {
   let onProgress: ((Progress) -> Void)?
   /// Nil unless the search skips covered states.
   let coverIndex: CoverIndex?
+
+  var sample: StepSample { system.sample! }
 }

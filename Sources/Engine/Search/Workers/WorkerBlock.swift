@@ -5,6 +5,7 @@ import DistCheckSymmetry
 /// One worker's current block, shared by its expander and its features. It also computes the positions of findings.
 final class WorkerBlock {
   let system: TransitionSystem
+  let sample: StepSample
   let plan: SearchPlan
   let packing: Packing
   let checks: PropertyChecks
@@ -20,6 +21,7 @@ final class WorkerBlock {
     capacity: Int = SuccessorBlock.capacity
   ) {
     system = setup.system
+    sample = setup.sample
     plan = setup.plan
     self.control = control
     packing = system.packing

@@ -59,7 +59,7 @@ final class RememberedSteps {
   private let parts: CompiledParts
   private let coder: ContentCoder
   private let runner: SealedRunner
-  private let contentHash: ContentHash?
+  private let contentHash: ContentHash
   private let emptyCore: UnsafeMutablePointer<UInt64>
   /// For each action and then each predicate, how often it has needed the whole state.
   private let attempts: UnsafeMutablePointer<Int>
@@ -72,15 +72,15 @@ final class RememberedSteps {
   private let sent: FlatList<UInt16> = FlatList()
   private let branches: FlatList<Branch> = FlatList()
 
-  init(_ parts: CompiledParts, _ coder: ContentCoder, _ contentHash: ContentHash?, in memory: ScratchMemory)
+  init(_ parts: CompiledParts, _ coder: ContentCoder, _ sample: StepSample, in memory: ScratchMemory)
     throws(OutOfMemory)
   {
     guard let arena = PagedMemory.reserve(1 << 32) else { throw OutOfMemory() }
     self.arena = arena
     self.parts = parts
     self.coder = coder
-    self.contentHash = contentHash
-    runner = SealedRunner(parts, coder, in: memory)
+    contentHash = sample.hash
+    runner = SealedRunner(parts, coder, sample, in: memory)
     emptyCore = memory.zeros(coder.stateWords)
     attempts = memory.zeros(parts.actions.count + parts.predicates.count)
   }
@@ -179,7 +179,7 @@ final class RememberedSteps {
       guard addActions(receiving: message, to: &row) else { return nil }
     }
 
-    if subject == Self.withoutMessage, let contentHash {
+    if subject == Self.withoutMessage {
       coder.write(core: content.core, to: emptyCore)
       row.hash = contentHash.of(state: emptyCore) ?? 0
     }

@@ -6,6 +6,8 @@ import DistCheckRuntime
 struct RememberedStep {
   var target: UInt32
   var action: UInt16
+  /// The reservoir of the instance in the `StepSample`.
+  var reservoir: UInt16
   var takesMessage: Bool
   /// The messages that the step sends are at this position in a list that is kept beside the steps.
   var firstSent: UInt32
@@ -65,6 +67,7 @@ final class SealedRunner {
 
   private let parts: CompiledParts
   private let coder: ContentCoder
+  private let sample: StepSample
   private let source: UnsafeMutablePointer<UInt64>
   private let record: UnsafeMutablePointer<UInt64>
   private let batch: SuccessorBatch
@@ -73,9 +76,10 @@ final class SealedRunner {
   private var job: Job = Job(index: 0)
   private var outcome: Outcome = .done
 
-  init(_ parts: CompiledParts, _ coder: ContentCoder, in memory: ScratchMemory) {
+  init(_ parts: CompiledParts, _ coder: ContentCoder, _ sample: StepSample, in memory: ScratchMemory) {
     self.parts = parts
     self.coder = coder
+    self.sample = sample
     source = memory.zeros(coder.stateWords)
     record = memory.allocate(coder.messages.recordWords)
     batch = SuccessorBatch(stateWords: coder.stateWords, in: memory)
@@ -189,7 +193,8 @@ final class SealedRunner {
 
     steps.append(
       RememberedStep(
-        target: UInt32(target), action: UInt16(job.index), takesMessage: takesMessage, firstSent: UInt32(firstSent),
+        target: UInt32(target), action: UInt16(job.index),
+        reservoir: UInt16(sample.reservoir(ofAction: job.index, ordinal: ordinal, in: source)), takesMessage: takesMessage, firstSent: UInt32(firstSent),
         sentCount: UInt32(sent.count - firstSent)))
     return .done
   }

@@ -17,6 +17,7 @@ package final class StepCache {
   package let thresholds: TableThresholds
   package private(set) var workers: [StepCacheWorker] = []
   let system: TransitionSystem
+  let sample: StepSample
   let numbers: ContentNumbers
 
   /// - Parameter maxBytes: The memory limit for the remembered steps of all workers together.
@@ -24,6 +25,7 @@ package final class StepCache {
     throws(OutOfMemory)
   {
     self.system = system
+    sample = system.sample ?? StepSample(system)
     self.thresholds = thresholds
     numbers = try ContentNumbers(system.layout, maxValues: thresholds.maxValues)
     for _ in 0..<count { workers.append(try StepCacheWorker(self, maxBytes: maxBytes / count)) }

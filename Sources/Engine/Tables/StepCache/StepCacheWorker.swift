@@ -1,3 +1,4 @@
+internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
@@ -10,7 +11,6 @@ package final class StepCacheWorker {
     package var taken: Int = 0
     /// The last source state in which the action was enabled.
     var source: Int = -1
-    var threshold: UInt64 = 0
   }
 
   /// What the deadlock check needs to know about a source state.
@@ -20,6 +20,11 @@ package final class StepCacheWorker {
     /// Whether the state has a step other than a crash, and whether such a step leads to another state.
     package var hasStep: Bool = false
     package var leadsElsewhere: Bool = false
+    /// The actions that may have a step which the `StepSample` wants; see `RememberedSteps.bit(of:)`.
+    var sampledActions: UInt64 = 0
+
+    package var isSampled: Bool { sampledActions != 0 }
+    package func isSampled(action: Int) -> Bool { sampledActions & RememberedSteps.bit(of: action) != 0 }
   }
 
   private struct Unnumbered {
@@ -63,7 +68,8 @@ package final class StepCacheWorker {
   private let memory: ScratchMemory = ScratchMemory()
   private let maxBytes: Int
   private let smallestCapacity: Int
-  private let samplesStates: Bool
+  private unowned(unsafe) let sample: StepSample
+  private let thresholds: UnsafeMutablePointer<UInt64>
 
   private let unnumbered: FlatList<Unnumbered> = FlatList()
   private let removals: FlatList<Removal> = FlatList()
@@ -81,16 +87,16 @@ package final class StepCacheWorker {
 
   init(_ cache: StepCache, maxBytes: Int) throws(OutOfMemory) {
     let system = cache.system
-    let contentHash = system.actions.lazy.compactMap(\.visited).first?.hash
     self.cache = cache
     self.maxBytes = maxBytes
     checks = PropertyChecks(system)
     parts = CompiledParts(system, checks, in: memory)
     coder = ContentCoder(cache.numbers, stateWords: system.layout.words, in: memory)
-    steps = try RememberedSteps(parts, coder, contentHash, in: memory)
+    steps = try RememberedSteps(parts, coder, cache.sample, in: memory)
     predicates = RememberedPredicates(parts, coder, steps, in: memory)
 
-    samplesStates = contentHash != nil
+    sample = cache.sample
+    thresholds = cache.sample.thresholds
     smallestCapacity = coder.messages.networks.reduce(.max) { min($0, $1.capacity) }
     tallies = memory.copy(of: system.actions.map { _ in Tally() })
     ranDirectly = memory.copy(of: system.actions.map { _ in false }).baseAddress!
@@ -148,9 +154,7 @@ package final class StepCacheWorker {
     removals.removeAll()
     lists.removeAll()
     unchangedCount = 0
-    for action in tallies.indices {
-      tallies[action] = Tally(threshold: samplesStates ? cache.system.actions[action].visited?.threshold ?? 0 : 0)
-    }
+    tallies.update(repeating: Tally())
 
     for index in 0..<count { coder.lists.prefetch(ContentCoder.list(of: sourceKeys[index])) }
     for index in 0..<count {
@@ -184,18 +188,10 @@ package final class StepCacheWorker {
       guard match(content, receiving: message, at: position, &direct) != nil else { return false }
     }
 
-    // If the state belongs in an action's `VisitedStates`, then running that action on the whole state puts it there.
-    if samplesStates {
-      for match in matches.elements {
-        for step in match.row.pointee.steps where hash <= tallies[Int(step.action)].threshold {
-          direct |= RememberedSteps.bit(of: Int(step.action))
-        }
-      }
-    }
-
     for match in matches.elements {
       let row = match.row
       for step in row.pointee.steps where direct & RememberedSteps.bit(of: Int(step.action)) == 0 {
+        noteIfSampled(Int(step.action), Int(step.reservoir), hash: hash)
         if step.sentCount == 0 && !usesSymmetry {
           let list = step.takesMessage ? number(of: content.list, without: match.position) : sourceList
           add(core: Int(step.target), list: list, by: Int(step.action))
@@ -204,7 +200,15 @@ package final class StepCacheWorker {
         }
       }
     }
-    return direct == 0 || run(direct, in: content)
+    return direct == 0 || run(direct, in: content, hash: hash)
+  }
+
+  @inline(__always)
+  private func noteIfSampled(_ action: Int, _ reservoir: Int, hash: UInt64) {
+    guard hash < max(ce_load(thresholds + reservoir), ce_load(thresholds + StepSample.reservoir(ofAction: action)))
+    else { return }
+    source.sampledActions |= RememberedSteps.bit(of: action)
+    _ = ce_add(sample.cacheHits + reservoir, 1)
   }
 
   /// Adds the rows for one message, or for none, to `matches`. Returns the first of them.
@@ -274,14 +278,13 @@ package final class StepCacheWorker {
   }
 
   @inline(never)
-  private func run(_ direct: UInt64, in content: ContentCoder.Content) -> Bool {
+  private func run(_ direct: UInt64, in content: ContentCoder.Content, hash: UInt64) -> Bool {
     coder.write(content, to: sourceState)
     for action in parts.actions.indices where direct & RememberedSteps.bit(of: action) != 0 {
-      if matches.elements.contains(where: { $0.row.pointee.direct & RememberedSteps.bit(of: action) != 0 }) {
-        ranDirectly[action] = true
-      }
-      let isComplete = parts.forEachSuccessor(of: sourceState, action: action, 0..<Int.max, batch) { successor, _ in
-        add(state: successor, action: action, from: content)
+      ranDirectly[action] = true
+      let isComplete = parts.forEachSuccessor(of: sourceState, action: action, 0..<Int.max, batch) { successor, ordinal in
+        noteIfSampled(action, sample.reservoir(ofAction: action, ordinal: ordinal, in: sourceState), hash: hash)
+        return add(state: successor, action: action, from: content)
       }
       guard isComplete else { return false }
     }

@@ -55,7 +55,8 @@ final class EventChannel: Sendable {
   /// From now on, a signal or the time limit asks the task to stop and report.
   ///
   /// - Returns: A function that says whether a signal has arrived or the time limit has passed.
-  @discardableResult func beginSearch(timeoutMilliseconds: Int? = nil) -> () -> Bool {
+  @discardableResult func beginSearch(timeoutMilliseconds: Int? = nil, memory: Int? = nil) -> () -> Bool {
+    SideBudget(timeout: timeoutMilliseconds.map { .milliseconds($0) }, memory: memory).makeCurrent()
     catchInterrupts()
     if let timeoutMilliseconds { ce_set_time_limit(Int64(timeoutMilliseconds)) }
     send(.began(.search))

@@ -18,9 +18,14 @@ struct HashValueCheck {
     its result differs between processes although the iteration order is fixed, so it depends on an address; hash the \
     objects in a Set or a Dictionary by an identifier instead of an `ObjectIdentifier`
     """
+  private static let unknownCause: String = """
+    its result differs between processes even with the same hash values, so it depends on something outside the state, \
+    such as an address, the process ID or a file
+    """
 
   let target: Target
   let system: TransitionSystem
+  let limit: EvaluationLimit
 
   /// Applies the seed that the parent process has chosen, if there is one. Call this before anything else.
   static func adoptSeed() {
@@ -33,26 +38,34 @@ struct HashValueCheck {
 
   func run(_ found: inout HiddenInputs) {
     if hasFixedOrder && ProgramTraits.hashSeedCount > 8 {
-      found.remarks.append((target.model.location, "a fixed order also fixes `hashValue`, so only one was tried"))
+      found.assumptions.append((target.model.location, "a fixed order also fixes `hashValue`, so only one was tried"))
     }
 
     var first: SampleDigest?
     for seed in 0..<min(ProgramTraits.hashSeedCount, hasFixedOrder ? 3 : .max) {
       // Most uses of a hash value show in the first states, so only a few processes go further.
       let digest = try? digest(seed: seed, stepLimit: seed < 4 ? 1 << 14 : 1 << 10)
-      if ce_interrupted() { return found.isInterrupted = true }
+      if limit.isReached { return }
       guard let digest else {
-        return found.remarks.append((target.model.location, "dependence on `hashValue` was not tested"))
+        return found.assumptions.append((target.model.location, "dependence on `hashValue` was not tested"))
       }
 
       if let (place, location) = first?.difference(from: digest, of: system) {
-        let error = EvaluationError(
-          message: hasFixedOrder ? Self.reasonDespiteFixedOrder : Self.reason, frames: [], isTrap: false)
+        let reason = hasFixedOrder ? Self.reasonDespiteFixedOrder : isCause(first!) ? Self.reason : Self.unknownCause
+        if limit.isReached { return }
+        let error = EvaluationError(message: reason, frames: [], isTrap: false)
         found.fault = CheckResult.Fault(fault: error, place: place)
         found.fault?.location = location ?? target.model.location
         return
       }
       first = first ?? digest
+    }
+  }
+
+  /// Whether processes with the first seed agree, so that only the seed can have made the difference.
+  private func isCause(_ first: SampleDigest) -> Bool {
+    (0..<4).allSatisfy { _ in
+      (try? digest(seed: 0, stepLimit: 1 << 14)).flatMap { first.difference(from: $0, of: system) } == nil
     }
   }
 
@@ -69,9 +82,13 @@ struct HashValueCheck {
 
     var bytes: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 1 << 16)
-    while case let count = read(pipe.read.number, &buffer, buffer.count), count > 0 || count < 0 && errno == EINTR {
+    while !limit.isReached {
+      guard ce_wait_for_input(pipe.read.number, 20) > 0 else { continue }
+      let count = read(pipe.read.number, &buffer, buffer.count)
+      guard count > 0 || count < 0 && errno == EINTR else { break }
       bytes += buffer.prefix(max(0, count))
     }
+    if limit.isReached { kill(process.id, SIGKILL) }
 
     guard try process.reap() == .exited(0) else { return nil }
     return bytes.withUnsafeBytes { bytes in

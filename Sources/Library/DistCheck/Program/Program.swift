@@ -56,7 +56,7 @@ struct Program {
 
   func models() throws(Event.Failure) -> [(entry: SpecificationProgram.Entry, model: Model)] {
     let all = try evaluate("evaluating the list of models failed") {
-      entries.flatMap { entry in entry.models().map { (entry, $0) } }
+      FixedClock.atStartingTime { entries.flatMap { entry in entry.models().map { (entry, $0) } } }
     }.get()
     var known: Set<[String]> = []
     for (entry, model) in all where !known.insert([entry.name, model.name]).inserted {
@@ -91,7 +91,7 @@ struct Program {
   /// The model that the log mapping names, or the subject's model if there is no mapping.
   func mapped(_ subject: Request.Subject) throws(Event.Failure) -> Target {
     guard let logEntry else { return try find(subject) }
-    let model = try evaluate("creating the specification for the mapping \(logEntry.name) failed", logEntry.model).get()
+    let model = try evaluate("creating the specification for the mapping \(logEntry.name) failed") { FixedClock.atStartingTime(logEntry.model) }.get()
     // Use the same size names as a check of this specification would, so that both see the same system.
     let name = model.specificationName
     let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []

@@ -115,6 +115,9 @@ public enum SpecificationProgram {
   /// Declares that the specification's source defines `==` but no `hash(into:)`, which an error message then mentions.
   public static func declareEqualityWithoutHash() { ProgramTraits.hasEqualityWithoutHash = true }
 
+  /// Declares that the specification's source may read a clock.
+  public static func declareClocks() { ProgramTraits.mayReadClock = true }
+
   /// Declares that the specification's code does not print, and changes nothing outside its state.
   public static func declareNoSideEffects() { ProgramTraits.hasNoSideEffects = true }
 
@@ -154,6 +157,7 @@ public enum SpecificationProgram {
     HashValueCheck.adoptSeed()
     ProgramTraits.ownsProcess = true
     _ = FixedRandomNumbers.areAvailable
+    _ = FixedClock.isAvailable
     let channel = EventChannel()
     do throws(Event.Failure) {
       try Program(entries: entries, logEntry: log, channel: channel).run(channel.request.task)

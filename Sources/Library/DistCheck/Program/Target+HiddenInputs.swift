@@ -4,21 +4,46 @@ import DistCheckMessages
 import DistCheckReporting
 
 extension Target {
-  /// Looks for a dependence on iteration order, on a hash value, on a variable outside the state, or on a bit field.
+  /// The test for all hidden inputs, which unlike the library's includes initialisers, globals and hash values.
   ///
   /// - Parameter system: The target's system, without reductions.
-  func hiddenInputs(in system: TransitionSystem, _ scope: HiddenInputs.Scope) -> HiddenInputs {
-    var found = model.hiddenInputs(in: system, scope) { try? program.mapped(subject).model }
-    if found.fault == nil && scope.isReachable { HashValueCheck(target: self, system: system).run(&found) }
-    return found
+  func hiddenInputs(in system: TransitionSystem) -> HiddenInputs.Test {
+    { scope, steps, budget in
+      var found = model.hiddenInputs(in: system, scope, steps, within: budget) { try? program.mapped(subject).model }
+      guard found.fault == nil, scope.isReachable || model.script != nil && !scope.isFailure,
+        ProgramTraits.hashSeedCount > 0
+      else { return found }
+      budget.run(.hashValues) { HashValueCheck(target: self, system: system, limit: $0).run(&found) }
+      return found
+    }
   }
 
-  /// Throws if the model depends on a hidden input. This is for tasks whose reports have no place for such an error.
-  func refuseHiddenInputs(in system: TransitionSystem, _ scope: HiddenInputs.Scope) throws(Event.Failure) {
-    guard let fault = hiddenInputs(in: system, scope).fault else { return }
-    var failure = Event.Failure.evaluation(fault.fault, in: fault.place, model: model)
-    failure.line = fault.location?.line
-    failure.file = fault.location?.companion(of: program.channel.request.path)
-    throw failure
+  /// The system for a run that is not a search. It samples its steps if a test for hidden inputs may need them.
+  func sampling(_ system: TransitionSystem) -> TransitionSystem {
+    model.needsSample(of: system) ? system.sampling() : system
+  }
+
+  /// Throws if the model depends on a hidden input, or if a limit stops the test. This is for tasks whose reports have
+  /// no place for such an error.
+  ///
+  /// - Returns: The notes for the task's report.
+  func refuseHiddenInputs(in system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample? = nil)
+    throws(Event.Failure) -> [String]
+  {
+    let budget = SideBudget.current
+    // Such a run may well end with Ctrl-C or at its time limit, and has a result even so.
+    if !scope.isReachable && budget.isExhausted { budget.allow(.seconds(1)) }
+    let found = hiddenInputs(in: system)(scope, steps, budget)
+
+    if let fault = found.fault {
+      var failure = Event.Failure.evaluation(fault.fault, in: fault.place, model: model)
+      failure.line = fault.location?.line
+      failure.file = fault.location?.companion(of: program.channel.request.path)
+      throw failure
+    }
+    if let stopped = budget.unfinished.first(where: { $0.work.guardsVerdict && $0.reason.stopReason != nil }) {
+      throw .specification(.inconclusive, stopped.note, model: model)
+    }
+    return found.notes(budget)
   }
 }

@@ -50,7 +50,7 @@ struct Target {
 
     let context = "computing its constants failed with these sizes"
     let result = try evaluate(context, model: given) { () throws(ConstantError) in
-      let resized = entry.resize?(given) ?? given
+      let resized = FixedClock.atStartingTime { entry.resize?(given) } ?? given
       return settings.isEmpty ? resized : try resized.setting(settings)
     }
     do { model = try result.get() } catch {
@@ -114,7 +114,7 @@ struct Target {
     var system: TransitionSystem
     var declaration: String?
     do { system = try model.lowered() } catch { throw failure(error) }
-    // Tasks call `hiddenInputs(in:_:)` instead, which tests more.
+    // Tasks call `hiddenInputs(in:)` instead, which tests more.
     system.findHiddenInputs = nil
 
     ignoringTraps { [constants = system.constants] in declaration = model.declaration(with: constants) }

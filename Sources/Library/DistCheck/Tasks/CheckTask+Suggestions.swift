@@ -6,8 +6,9 @@ import DistCheckStateSpace
 extension CheckTask {
   /// Looks for a field that grows forever, in a system of its own, so that its steps leave no mark on the search.
   func growth(within time: Duration) -> GrowthWalk.Growth? {
-    let deadline = ContinuousClock.now + time
-    return (try? target.duringSearch.system()).flatMap { GrowthWalk.run(on: $0) { .now > deadline } }
+    SideBudget.current.run(.growth, atMost: time) { limit in
+      (try? target.duringSearch.system()).flatMap { GrowthWalk.run(on: $0) { limit.isReached } }
+    }
   }
 
   func addGrowth(to result: inout CheckResult, within time: Duration) {

@@ -69,7 +69,10 @@ struct CheckTask: ModelTask {
     }
     var result = if let known = early?.result { known } else { try search(checker) }
     if plain.hasPooledValues && result.holds { channel.showLastTest(after: result) }
-    result.check { target.hiddenInputs(in: plain, $0) }
+    result.check(target.hiddenInputs(in: plain), within: .current)
+    if result.isEngineFault, let message = result.fault?.fault.message {
+      throw .specification(.internalError, message, model: model)
+    }
     if plan.isOn(.anyMessages) { result.remarks += remarksOnAnyMessages(plan).map { (model.location, $0) } }
     if !plan.isOn(.anyMessages) || request.analyzesSize { analyzeSize(of: &result, checker) }
     if result.holds && !plan.isOn(.anyMessages) && !result.facts.hasServedRequestsEarly {
@@ -77,6 +80,9 @@ struct CheckTask: ModelTask {
       let unused = UnusedBudget(budget: budget, system: system, result: result, isResumed: request.resumeFolder != nil)
       result.remarks += unused.remarks(on: model.name).map { (model.location, $0) }
     }
+
+    result.facts.unfinishedWork = SideBudget.current.unfinished
+    result.facts.sideSeconds = SideBudget.current.secondsIfLong
 
     var markov = result.fault == nil ? early?.markov : nil
     if let markovFile, markov == nil { markov = try quantities.writeMarkovModel(to: markovFile, &result) }
@@ -155,7 +161,7 @@ struct CheckTask: ModelTask {
     where world?.rank ?? 0 == 0 {
       do { try Folder.make(folder) } catch { throw .internalError("\(error)") }
     }
-    channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
+    channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds, memory: request.memory)
     checker.bounds.timeout = request.timeoutMilliseconds.map { Duration.milliseconds($0) / (sharesTime ? 3 : 1) }
   }
 
@@ -183,25 +189,24 @@ struct CheckTask: ModelTask {
       failure.file = location.companion(of: channel.request.path)
       throw failure
     }
-    if result.isEngineFault, let message = result.fault?.fault.message {
-      throw .specification(.internalError, message, model: model)
-    }
     return result
   }
 
   private func analyzeSize(of result: inout CheckResult, _ checker: Checker) {
+    // After a signal or a timeout the user is waiting, so the analysis gets little time. After any other bound it gets
+    // its whole share, so that its result is reproducible.
+    let isWaitedFor = [.timeout, .interrupt].contains(result.stopReason)
+    if isWaitedFor { SideBudget.current.allow(.milliseconds(800)) }
+
     if request.analyzesSize, result.fault == nil {
       result.facts.size = checker.analyzeSize(states: min(result.distinctStates, 2_000_000), within: .seconds(60))
     } else if let reason = result.stopReason, reason.isExtentBound || [.timeout, .interrupt, .memory].contains(reason),
       result.verdict == .inconclusive, !result.isComplete, result.unfinished == nil, result.distinctStates >= 1_000
     {
-      // After a signal or a timeout the user is waiting, so the analysis gets little time. After any other bound it
-      // gets enough time to finish, so that its result is reproducible.
-      let isWaitedFor = [.timeout, .interrupt].contains(result.stopReason)
       result.facts.size = checker.analyzeSize(
         states: min(result.distinctStates, isWaitedFor ? 20_000 : 5_000),
-        within: .milliseconds(isWaitedFor ? 400 : 10_000))
-      addGrowth(to: &result, within: .milliseconds(isWaitedFor ? 400 : 10_000))
+        within: .milliseconds(isWaitedFor ? 400 : 5_000), as: .size)
+      addGrowth(to: &result, within: .seconds(10))
     }
     result.facts.size?.suggestions = suggestions(for: checker)
   }

@@ -24,7 +24,8 @@ struct DriveTask: ModelTask {
       ? [] : try target.program.models().filter { $0.entry.name == target.entry.name }.map(\.model)
 
     channel.beginSearch(timeoutMilliseconds: request.options.timeoutMilliseconds)
-    let campaign = Campaign(system, request.options) { ce_interrupted() }
+    let driven = target.sampling(system)
+    let campaign = Campaign(driven, request.options) { ce_interrupted() }
     campaign.sources = others.sources(for: system, seed: request.options.seed)
     campaign.onProgress = { channel.send(.line($0)) }
     if target.program.logEntry != nil {
@@ -40,7 +41,7 @@ struct DriveTask: ModelTask {
           isStopped: campaign.givesUpWaiting)
       })
 
-    try target.refuseHiddenInputs(in: system, .visited)
+    report.notes += try target.refuseHiddenInputs(in: system, .visited, driven.sample)
     report.specification = specification
     report.model = target.program.logEntry?.name ?? model.name
     if let note { report.notes.append(note) }

@@ -10,7 +10,7 @@ struct GraphTask: ModelTask {
   func run() throws(Event.Failure) {
     let system = try target.system()
     channel.beginSearch()
-    try target.refuseHiddenInputs(in: system, .reachable)
+    let notes = try target.refuseHiddenInputs(in: system, .reachable)
     let diagram: StateDiagram
     do throws(StateDiagram.Obstacle) {
       diagram =
@@ -26,7 +26,7 @@ struct GraphTask: ModelTask {
     }
 
     let legend = request.showsActions ? "; green: enables, red: disables" : ""
-    let size = counted(diagram.states, "state") + system.fixedInputs.clause
+    let size = counted(diagram.states, "state") + system.fixedInputs.clause + notes.map { "; \($0)" }.joined()
     channel.send(.drawn(diagram.dot(title: "\(specification), \(model.name): \(size)\(legend)")))
   }
 

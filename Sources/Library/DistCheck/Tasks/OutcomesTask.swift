@@ -14,13 +14,14 @@ struct OutcomesTask: ModelTask {
   func run() throws(Event.Failure) {
     let system = try target.system()
     let isStopped = channel.beginSearch(timeoutMilliseconds: timeoutMilliseconds)
-    try target.refuseHiddenInputs(in: system, .reachable)
+    let notes = try target.refuseHiddenInputs(in: system, .reachable)
     let checker = Checker(system, bounds: Bounds(maxStates: maxStates))
     do throws(OutcomesFailure) {
       let outcomes = try checker.outcomes(of: goals) { isStopped() }
       var report = OutcomesReport(
         outcomes, specification: specification, model: model.name, constants: system.constants)
       report.fixedInputs = system.fixedInputs
+      report.notes = notes
       channel.send(.outcomes(report))
     } catch {
       switch error {

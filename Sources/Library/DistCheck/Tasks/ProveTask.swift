@@ -20,6 +20,7 @@ struct ProveTask: ModelTask {
     let isStopped = channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     let start = ContinuousClock.now
     func seconds() -> Double { (.now - start) / .seconds(1) }
+    let notes = try notes + target.refuseHiddenInputs(in: whole, .reachable)
 
     if request.onlySamples {
       return SampleTask(

@@ -11,7 +11,8 @@ struct ScenarioTask: ModelTask {
 
   func run() throws(Event.Failure) {
     channel.beginSearch()
-    let result = leavingEndlessEvaluations(after: .seconds(60)) { ScriptRun(script, in: system).result }
+    var result = leavingEndlessEvaluations(after: .seconds(60)) { ScriptRun(script, in: system).result }
+    result.check(target.hiddenInputs(in: system), within: .current)
     if result.holds && script.lacksChecks {
       throw .specification(
         .inconclusive, "the scenario's steps are possible, but its checks cannot run after its sizes are changed",

@@ -39,7 +39,10 @@ struct SimulateTask: ModelTask {
     options.walks = request.walks
     // Reserve most of the time limit for estimating quantities.
     let timeout = request.timeoutMilliseconds.map { Duration.milliseconds($0) }
-    options.timeout = system.quantities.isEmpty ? timeout : timeout.map { $0 / 4 }
+    let walked = target.sampling(system)
+    let walkingTime = system.quantities.isEmpty ? timeout : timeout.map { $0 / 4 }
+    let testingTime = walked.sample == nil ? nil : walkingTime.map { $0 / 11 }
+    options.timeout = walkingTime.map { $0 - (testingTime ?? .zero) }
     options.threads = request.threads
     options.checksLiveness = request.checksLiveness ?? true
     options.restarts = request.restarts ?? true
@@ -52,14 +55,15 @@ struct SimulateTask: ModelTask {
       case .fails: .fault
       }
 
-    var result = DistCheck.simulate(system: system, options, maxPoolBytes: 16 << 20) {
+    var result = DistCheck.simulate(system: walked, options, maxPoolBytes: 16 << 20) {
       [channel] walks, steps, elapsed in
       channel.send(
         .walked(
           Event.SimulationProgress(
             walks: walks, steps: steps, seconds: Double(elapsed / .microseconds(1)) / 1e6)))
     }
-    result.check { target.hiddenInputs(in: system, $0) }
+    if result.stopReason == .timeout { SideBudget.current.allow(max(testingTime ?? .zero, .milliseconds(400))) }
+    result.check(target.hiddenInputs(in: system), on: walked.sample, within: .current)
 
     var report = SimulationReport(
       result, specification: specification, model: model.name,

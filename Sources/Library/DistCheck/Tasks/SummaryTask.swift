@@ -19,7 +19,8 @@ struct SummaryTask: ModelTask {
       return channel.send(.replayed(Event.Replay(trace: Report.Trace(trace))))
     }
 
-    try target.refuseHiddenInputs(in: system, .reachable)
+    // A summary is no verdict, so it needs no notes.
+    _ = try target.refuseHiddenInputs(in: system, .reachable)
     let graph: StateGraph
     do throws(StateGraph.Obstacle) {
       graph = try StateGraph(system.withShortPrefixes, limit: request.maxStates) { ce_interrupted() }

@@ -23,10 +23,11 @@ struct VerifyTask: ModelTask {
     let entry = target.program.logEntry
     if let guards = request.guards { return explain(guards) }
 
+    let verified = target.sampling(system)
     var hasBegun = false
     do {
-      let report = try LogVerification.report(
-        of: system, request, specification: specification, pattern: entry?.pattern()
+      var report = try LogVerification.report(
+        of: verified, request, specification: specification, pattern: entry?.pattern()
       ) {
         let interpreter = entry?.interpreter() ?? NativeLog(system)
         let preview = try request.log.preview(pattern: entry?.pattern(), context: interpreter.context)
@@ -36,7 +37,7 @@ struct VerifyTask: ModelTask {
         hasBegun = true
         return interpreter
       }
-      try target.refuseHiddenInputs(in: system, .visited)
+      report.notes += try target.refuseHiddenInputs(in: system, .visited, verified.sample)
       channel.send(.verified(Event.Verification(report)))
     } catch {
       switch error as? LogFailure {

@@ -72,6 +72,15 @@ final class BehaviourDigest {
     return unlessFailing { [self] in steps(of: action, from: state) } ?? (Self.hashOfFailure, [])
   }
 
+  /// Runs the effect of only one instance of an action, for the sake of what it does outside the state.
+  func takeFirstStep(of part: Int, from state: [UInt64]) {
+    guard let action = parts[part].action else { return }
+    ignoringTraps { [self] in
+      let ordinal = evaluating { system.actions[action].firstEnabled(in: state, from: 0, .max) }
+      if ordinal >= 0 { _ = scan.generate(Path.Choice(action: action, ordinal: ordinal), from: state) }
+    }
+  }
+
   private func steps(of index: Int, from state: [UInt64]) -> (hash: UInt64, successors: [[UInt64]]) {
     let steps = weightedSteps(of: index, from: state)
     var sum: UInt64 = 0

@@ -22,7 +22,7 @@ struct BitFieldCheck {
           "it reads a bit field of \(subject), which the search cannot see; \(Layout.adviceOnBitFields)"
         throw difference
       }
-      check.remark(
+      check.assume(
         "\(subject) is a C struct with padding; the verdict assumes that it has no bit fields",
         at: ProgramTraits.location(ofField: site.field, in: check.system.layout))
     }

@@ -12,26 +12,38 @@ package enum FixedRandomNumbers {
   static var areOn: Bool { settings.pointee.isFixed }
 
   /// Runs the body with the numbers of a sequence. The search uses sequence 0.
-  package static func fromStart<Result, Failure>(ofSequence seed: UInt64 = 0, _ body: () throws(Failure) -> Result)
-    throws(Failure) -> Result
-  {
+  ///
+  /// - Parameter uuids: Changes only the UUIDs.
+  package static func fromStart<Result, Failure>(
+    ofSequence seed: UInt64 = 0, uuids: UInt64 = 0, _ body: () throws(Failure) -> Result
+  ) throws(Failure) -> Result {
     let settings = settings
     let outer = (isFixed: settings.pointee.isFixed, seed: settings.pointee.seed, position: settings.pointee.position)
+    let outerUUIDs = settings.pointee.uuidSeed
     settings.pointee.isFixed = true
+    settings.pointee.uuidSeed = uuids
     settings.pointee.seed = seed
     settings.pointee.position = 0
     defer {
       settings.pointee.isFixed = outer.isFixed
       settings.pointee.seed = outer.seed
+      settings.pointee.uuidSeed = outerUUIDs
       settings.pointee.position = outer.position
     }
     return try body()
   }
 
+  /// The warning for a run in which a step has called `UUID()`.
+  static let sameUUIDs: String = """
+    with fixed random numbers, every step gets the same UUID, so the result is wrong if the protocol relies on different \
+    identifiers; make them from a counter in the state
+    """
+
   static func restart() { settings.pointee.position = 0 }
 
   /// Runs the body, and returns the stack trace of its first draw, if it has one.
-  static func firstDraw(in body: () -> Void) -> ce_fault? {
+  static func firstDraw(onlyUUIDs: Bool, in body: () -> Void) -> ce_fault? {
+    settings.pointee.watchesOnlyUUIDs = onlyUUIDs
     settings.pointee.isWatched = true
     body()
     defer { settings.pointee.isWatched = false }

@@ -1,5 +1,6 @@
 import CDistCheckEngine
 import DistCheckKernel
+import DistCheckSystem
 
 // Decides which sets and dictionaries are tested in other orders, and finds the one to blame for a difference.
 extension HiddenInputCheck {
@@ -11,6 +12,10 @@ extension HiddenInputCheck {
   /// If equal elements have different hashes, whether a lookup finds one depends on the layout of the table.
   private static let adviceOnEquality: String =
     "; also, a type whose own `==` ignores a field needs a `hash(into:)` that ignores it too"
+  private static let adviceOnFoundation: String = """
+    ; if the collection is inside Foundation, ask for a sorted result, as with `.sortedKeys` for a `JSONEncoder`, or add \
+    `.accepting(.fixedOrderEverywhere)` to the model
+    """
   private static let acceptance: String =
     "add `.accepting(.fixedOrderInImportedCode)` to the model to check only one order"
 
@@ -26,21 +31,28 @@ extension HiddenInputCheck {
   }
 
   func testOrder() throws(Difference) {
-    if system.fixedInputs.contains(.fixedOrderEverywhere) { return }
     let selection = system.hasFixedOrder ? ownTables : nil
     do { try OrderCheck(self, selection).run() } catch { throw explained(error) }
 
     if selection?.ownTemporary == false && ProgramTraits.hasOwnHashTables {
-      remark(
+      noteGap(
         "the specification's temporary sets and dictionaries were tested in only one iteration order, because they "
           + "cannot be told from those of inlinable imported code")
     }
   }
 
   private func explained(_ difference: Difference) -> Difference {
+    if differsByItself(difference, fromSearch: true) { return difference.unexplained }
+
     var own = difference
     own.reason = Self.ownReason + (ProgramTraits.hasEqualityWithoutHash ? Self.adviceOnEquality : "")
-    if ImportedCode.modules.isEmpty { return own }
+    if ImportedCode.modules.isEmpty {
+      let usesFoundation = loadedSymbol("_foundation_uuid_generate_random") != nil && ProgramTraits.ownsProcess
+      if usesFoundation && !OrderCheck(self, .init(ownStored: true)).reproduces(difference) {
+        own.reason += Self.adviceOnFoundation
+      }
+      return own
+    }
 
     var selection = ownTables
     selection.importedSite = Reordering.Selection.noSite

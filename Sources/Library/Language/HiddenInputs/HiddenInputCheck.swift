@@ -1,6 +1,4 @@
-import CDistCheckEngine
 import DistCheckKernel
-import DistCheckSystem
 
 /// Tests whether a model's behaviour depends on anything but its state. It runs after a search, on one thread, and
 /// compares copies of the model on a `StateSample`. Documentation/Engine/HiddenInputs.md describes the method.
@@ -14,59 +12,100 @@ final class HiddenInputCheck {
     var reason: String = ""
     /// The code to blame, which takes precedence over `location`.
     var frames: [UInt64] = []
+
+    /// The same difference, if it has also appeared although nothing was changed.
+    var unexplained: Difference {
+      var difference = self
+      difference.reason = HiddenInputCheck.unknownCause
+      return difference
+    }
+  }
+
+  static let unknownCause: String = """
+    its result changed when the model was set up and evaluated again, so it depends on something outside the state, \
+    such as a file, an address, a random number from the C library, or the iteration order of a Set or a Dictionary \
+    that distcheck cannot control
+    """
+
+  enum Test {
+    case ambient(AmbientInput)
+    case bitFields
+    case sharedState
+    case iterationOrder
+
+    var work: SideWork {
+      switch self {
+      case .ambient(let input): input.work
+      case .bitFields: .bitFields
+      case .sharedState: .sharedState
+      case .iterationOrder: .iterationOrder
+      }
+    }
   }
 
   /// The number of steps from which on only a sample of the reachable states is tested.
   static var stepLimit: Int { 1 << 14 }
-  private static var timeLimit: Duration { .seconds(60) }
 
   let model: Model
   let system: TransitionSystem
-  let sample: StateSample
-  let limit: EvaluationLimit
+  private(set) var sample: StateSample = StateSample()
+  private let budget: SideBudget
+  private var currentLimit: EvaluationLimit?
   let globals: GlobalVariables?
   /// Evaluates the model's declaration again, which runs the initialisers of its constants.
   private let declare: (() -> Model?)?
   /// False if the run may have started in a scenario's last state, or in one from a log mapping.
   private let startsWhereModelDoes: Bool
-  private(set) var remarks: [(location: SourceLocation, text: String)] = []
+  private var found: HiddenInputs = HiddenInputs()
 
-  fileprivate init(
-    _ model: Model, _ system: TransitionSystem, _ scope: HiddenInputs.Scope, stepLimit: Int, declare: (() -> Model?)?
+  /// The limit of the test that is running.
+  var limit: EvaluationLimit { currentLimit! }
+
+  init(
+    _ model: Model, _ system: TransitionSystem, _ scope: HiddenInputs.Scope, _ budget: SideBudget,
+    declare: (() -> Model?)?
   ) {
     self.model = model
     self.system = system
-    startsWhereModelDoes = (scope.isReachable || scope.isOnlyRandomNumbers) && system.start == nil
-    limit = EvaluationLimit(Self.timeLimit)
-    sample = StateSample(scope, of: system, stepLimit: stepLimit, until: limit)
+    self.budget = budget
+    startsWhereModelDoes = (scope.isReachable || scope.isFailure) && system.start == nil
 
     // A field in `constantFields` is compared by identity, so it has to get the closures and objects of the search.
     let keepsConstants = system.layout.holds(.opaque)
     self.declare = keepsConstants ? nil : declare
-    globals = keepsConstants ? nil : GlobalVariables.recorded
+    // Another thread could use a variable at the moment at which a copy of the model has replaced it.
+    globals = keepsConstants || !ProgramTraits.isAlone ? nil : GlobalVariables.recorded
   }
 
-  fileprivate func run(_ scope: HiddenInputs.Scope, testsOrder: Bool) -> HiddenInputs {
-    var found = HiddenInputs()
-    defer { limit.end() }
-
-    do throws(Difference) {
-      // Every other test would take a random difference for one of its own.
-      try RandomNumberCheck(check: self).run()
-      if scope.isOnlyRandomNumbers { return found }
-      try BitFieldCheck(self).run()
-      // A global that changes would make the copies of the next test differ, so this test comes first.
-      if ProgramTraits.mayShareState && runsInitializers { try SharedStateCheck(self).run() }
-      if testsOrder { try testOrder() }
-    } catch {
-      // An evaluation that was cut short by the limit looks like a difference.
-      if !limit.isReached { found.fault = fault(error) }
+  /// - Parameter tests: In this order, each test rules out a cause that would confuse the later ones.
+  func run(_ tests: [Test], on scope: HiddenInputs.Scope, _ steps: StepSample?, stepLimit: Int)
+    -> HiddenInputs
+  {
+    budget.run(.stateSample, fraction: 0.25) {
+      sample = StateSample(scope, of: system, steps, stepLimit: stepLimit, until: $0)
     }
 
+    let followers = scope.isReachable && ProgramTraits.hashSeedCount > 0 ? 1 : 0
+    for (index, test) in tests.enumerated() where found.fault == nil {
+      budget.run(test.work, fraction: 1 / Double(tests.count + followers - index)) { limit in
+        currentLimit = limit
+        do throws(Difference) { try run(test) } catch {
+          // An evaluation that was cut short by the limit looks like a difference.
+          if !limit.isReached { found.fault = fault(error) }
+        }
+      }
+    }
     noteUntestedParts()
-    found.remarks = remarks
-    found.isInterrupted = limit.isReached && ce_interrupted()
     return found
+  }
+
+  private func run(_ test: Test) throws(Difference) {
+    switch test {
+    case .ambient(let input): try AmbientInputCheck(input: input, check: self).run()
+    case .bitFields: try BitFieldCheck(self).run()
+    case .sharedState: if runsInitializers { try SharedStateCheck(self).run() }
+    case .iterationOrder: try testOrder()
+    }
   }
 
   private func fault(_ difference: Difference) -> CheckResult.Fault {
@@ -116,57 +155,45 @@ final class HiddenInputCheck {
     throw Difference(place: parts[part].name, location: parts[part].location, state: index)
   }
 
+  /// Whether a difference also appears between fresh copies that are treated alike, so that no test can name its cause.
+  ///
+  /// - Parameter fromSearch: Whether the copies are compared with the system that was searched, too.
+  func differsByItself(_ difference: Difference, fromSearch: Bool) -> Bool {
+    guard let first = try? makeCopy(like: nil) else { return true }
+    let state = difference.state.map { sample.entries[$0].state }
+    func hashes(_ copy: ModelCopy) -> [UInt64]? { state.map { state in copy.run { $0.behaviour(in: state).hashes } } }
+
+    let expected = hashes(first)
+    if fromSearch, let state, let searched = searchedDigest(comparableWith: first),
+      searched.behaviour(in: state).hashes != expected
+    {
+      return true
+    }
+    return (0..<16).contains { _ in (try? makeCopy(like: first)).map { hashes($0) != expected } ?? true }
+  }
+
   // MARK: Remarks
 
-  func remark(_ text: String, at location: SourceLocation? = nil) {
-    if !remarks.contains(where: { $0.text == text }) { remarks.append((location ?? model.location, text)) }
+  func assume(_ text: String, at location: SourceLocation? = nil) {
+    if !found.assumptions.contains(where: { $0.text == text }) {
+      found.assumptions.append((location ?? model.location, text))
+    }
+  }
+
+  func noteGap(_ text: String, at location: SourceLocation? = nil) {
+    if !found.gaps.contains(where: { $0.text == text }) { found.gaps.append((location ?? model.location, text)) }
   }
 
   private func noteUntestedParts() {
-    if limit.isReached && !ce_interrupted() {
-      remark(
-        "the test for iteration order and global variables was stopped after \(Self.timeLimit.components.seconds) s")
-    }
-
     let isSuspect = ProgramTraits.hasHashTables || ProgramTraits.mayShareState
     if let field = system.layout.pooledTypes.first(where: { $0.type.form == .opaque })?.field, isSuspect {
-      remark(
+      assume(
         "the field \(field) is compared by identity, so its contents, the initialisers of constants and all global "
           + "variables were not tested for dependence on iteration order or on earlier steps",
         at: ProgramTraits.location(ofField: field, in: system.layout))
     } else if ProgramTraits.hasGlobals && globals == nil {
-      remark("global and static variables were not tested, because the program's symbols cannot be read")
-    }
-  }
-}
-
-extension Model {
-  /// Looks for a dependence on iteration order, on a random number, on a variable outside the state, or on a bit field.
-  ///
-  /// - Parameters:
-  ///   - system: This model's system, without reductions.
-  ///   - declare: Evaluates this model's declaration again. Without it, the initialisers of constants are not tested.
-  package func hiddenInputs(
-    in system: TransitionSystem, _ scope: HiddenInputs.Scope, stepLimit: Int? = nil, declare: (() -> Model?)? = nil
-  ) -> HiddenInputs {
-    let hasCStructs = system.layout.has { $0 == .paddedCStruct }
-    let explainsError = scope.isOnlyRandomNumbers && !ImportedCode.modules.isEmpty
-    if scope.isOnlyRandomNumbers && !explainsError { return HiddenInputs() }
-    // A counterexample among bounded states is real in some order, and a run keeps no sample of such states.
-    guard system.hasPooledValues || hasCStructs || scope.isReachable || explainsError else { return HiddenInputs() }
-
-    let testsOrder =
-      system.hasPooledValues || ProgramTraits.hasHashTables
-      || unlessFailing { !constantsWithHashTables.isEmpty } == true
-    // In somebody else's process, the numbers may have been drawn by another model.
-    let hasDrawn = ProgramTraits.ownsProcess && ce_has_drawn_randomness()
-    guard testsOrder || hasCStructs || ProgramTraits.mayShareState || hasDrawn else { return HiddenInputs() }
-
-    return SystemThread.withLargeStack {
-      ValueCache.current.whileComparingCopies {
-        HiddenInputCheck(self, system, scope, stepLimit: stepLimit ?? HiddenInputCheck.stepLimit, declare: declare)
-          .run(scope, testsOrder: testsOrder)
-      }
+      let reason = ProgramTraits.isAlone ? "the program's symbols cannot be read" : "the specification starts threads"
+      assume("global and static variables were not tested, because \(reason)")
     }
   }
 }

@@ -42,7 +42,7 @@ final class OrderCheck {
     constants = all.compactMap { property, codec in codec.map { (property.offset, $0) } }
 
     for (property, codec) in all where codec == nil && !check.runsInitializers {
-      check.remark(
+      check.assume(
         "the sets and dictionaries in the constant \(property.name) could not be reordered",
         at: ProgramTraits.location(of: property.name, in: "\(check.model.type)".prefix { $0 != "<" }))
     }
@@ -51,22 +51,24 @@ final class OrderCheck {
   func run() throws(HiddenInputCheck.Difference) {
     var testedCount = 0
     try coverConstants()
-    for index in check.sample.entries.indices where work < Self.workLimit && !check.limit.isReached {
+    for (index, entry) in check.sample.entries.enumerated() where work < Self.workLimit && !check.limit.isReached {
+      let before = work
       try test(state: index)
+      if entry.isRare { work = before }
       testedCount += 1
     }
 
     if hasSeenTables && !(check.sample.isComplete && testedCount == check.sample.entries.count) {
-      check.remark(
+      check.noteGap(
         "only a sample of the states was tested for dependence on the iteration order of sets and dictionaries",
         at: locationOfTables)
     } else if hasSeenLargeTable {
-      check.remark(
+      check.noteGap(
         "sets and dictionaries with more than \(HashTable.smallCount) elements were tested in only a few iteration orders",
         at: locationOfTables)
     }
     if ProgramTraits.ownsProcess && !reordering.controlsAllTables {
-      check.remark(
+      check.noteGap(
         "temporary sets and dictionaries were tested in only a few iteration orders, which vary between runs")
     }
   }
@@ -162,7 +164,7 @@ final class OrderCheck {
     guard let table = coverage.uncoveredTable else { return true }
     guard rounds >= Self.maxRounds else { return check.limit.isReached }
 
-    check.remark("a set or a dictionary of \(table.elementType) could not be reordered, so its order was not tested")
+    check.noteGap("a set or a dictionary of \(table.elementType) could not be reordered, so its order was not tested")
     return true
   }
 }

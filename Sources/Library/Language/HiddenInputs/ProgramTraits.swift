@@ -1,3 +1,4 @@
+import CDistCheckEngine
 import DistCheckKernel
 
 /// What the command knows about the hidden inputs of a compiled specification. The library functions `check` and
@@ -5,6 +6,10 @@ import DistCheckKernel
 package enum ProgramTraits {
   /// Whether the process runs nothing but the specification, so that a test can take over its allocator.
   nonisolated(unsafe) package static var ownsProcess: Bool = false
+  /// Whether, moreover, the specification has started no thread that could be running during a test.
+  static var isAlone: Bool { ownsProcess && !ce_has_started_thread() }
+  /// Whether the source may read a clock.
+  nonisolated(unsafe) package static var mayReadClock: Bool = false
   /// Whether the source may create a `Set` or a `Dictionary`.
   nonisolated(unsafe) package static var hasHashTables: Bool = false
   /// The same without the imported modules. It is set only if there are any.

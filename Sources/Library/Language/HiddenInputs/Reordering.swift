@@ -38,7 +38,7 @@ final class Reordering {
 
   /// Whether the tables that the specification creates are seeded and measured too. Otherwise their seeds are whatever
   /// addresses `malloc` returns.
-  let controlsAllTables: Bool = ProgramTraits.ownsProcess && canRecordTables
+  let controlsAllTables: Bool = ProgramTraits.isAlone && canRecordTables
 
   /// The fields of imported types in which tables have been decoded, such as `Machine.peers`.
   private(set) var seenFields: [String] = []

@@ -26,6 +26,7 @@ final class SharedStateCheck {
   func run() throws(HiddenInputCheck.Difference) {
     do { try compareCopies() } catch {
       var difference = error
+      if check.differsByItself(difference, fromSearch: false) { throw difference.unexplained }
       let names = assigned.map(\.name).joined(separator: " or ")
       difference.reason =
         "its result depends on \(assigned.isEmpty ? "a variable or an object" : "the variable \(names)") outside the "
@@ -34,7 +35,7 @@ final class SharedStateCheck {
     }
 
     for variable in assigned {
-      check.remark(
+      check.assume(
         "steps change the variable \(variable.name), which is outside the state; the verdict assumes that it does not "
           + "affect the behaviour", at: variable.location)
     }
@@ -75,11 +76,15 @@ final class SharedStateCheck {
     if let index = expected.indices.first(where: differs) { return index }
 
     let writers = digest.parts.indices.filter { digest.parts[$0].action != nil }
-    let stateCount = max(16, Self.workLimit / (2 * writers.count * digest.parts.count))
+    let stateCount = max(16, Self.workLimit / (4 * writers.count * digest.parts.count))
     for writer in writers {
       let enabled = expected.indices.filter { expected[$0].hashes[writer] != 0 }
       for index in expected.indices.prefix(enabled.isEmpty ? 0 : stateCount) {
+        let source = entries[enabled[index % enabled.count]].state
         _ = hash(of: writer, at: enabled[index % enabled.count])
+        if differs(at: index) { return index }
+        // All instances together may bring a variable back to where it was, as with a counter that picks one of them.
+        digest.takeFirstStep(of: writer, from: source)
         if differs(at: index) { return index }
       }
     }

@@ -5,29 +5,73 @@ import DistCheckRuntime
 struct StateSample {
   struct Entry {
     let state: [UInt64]
+    /// Whether a rare step starts or ends in the state. Such states come first, and no test leaves them out.
+    var isRare: Bool = false
     /// Replays a path to the state. It returns nil if no path is known.
     let trace: () -> Trace?
   }
+
+  /// The number of firings that count as rare, for actions and again for instances.
+  private static var maxRareFirings: Int { 256 }
 
   private(set) var entries: [Entry] = []
   /// Whether the sample has all reachable states.
   private(set) var isComplete: Bool = false
 
-  /// - Parameter stepLimit: The number of steps after which no further reachable state is added.
-  init(_ scope: HiddenInputs.Scope, of system: TransitionSystem, stepLimit: Int, until limit: EvaluationLimit) {
-    let visited = interleaved(system.actions.map { $0.visited?.states ?? [] }).map { system.state(from: $0) }
+  init() {}
 
+  /// - Parameter stepLimit: The number of steps after which no further reachable state is added.
+  init(
+    _ scope: HiddenInputs.Scope, of system: TransitionSystem, _ steps: StepSample?, stepLimit: Int,
+    until limit: EvaluationLimit
+  ) {
     switch scope {
-    case .visited: entries = visited.map { Entry(state: $0) { nil } }
+    case .nothing: break
+    case .visited: add(steps, of: system, until: limit)
     case .traces(let traces): entries = traces.flatMap { Self.entries(along: $0, system) }
-    case .reachable, .randomNumbers:
+    case .failure(let trace):
+      explore(system, stepLimit: stepLimit / 16, until: limit)
+      entries = (trace.map { Self.entries(along: $0, system) } ?? []) + entries
+      add(steps, of: system, until: limit)
+    case .reachable:
+      // The firings come first, in case the time runs out.
+      add(steps, of: system, until: limit)
+      let fired = entries
       explore(system, stepLimit: stepLimit, until: limit)
-      let known = Dictionary(entries.map { ($0.state, $0) }) { first, _ in first }
-      entries = interleaved([entries, visited.map { known[$0] ?? Entry(state: $0) { nil } }])
+      if !isComplete { merge(fired) }
     }
 
     var seen: Set<[UInt64]> = []
     entries.removeAll { !seen.insert($0.state).inserted }
+  }
+
+  /// Adds the states in which a run has taken its sampled steps. After a rare step, a property may begin to matter, so
+  /// the step's successor is added too.
+  private mutating func add(_ steps: StepSample?, of system: TransitionSystem, until limit: EvaluationLimit) {
+    guard let contents = steps?.contents else { return }
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
+
+    var later: [StepSample.Firing] = []
+    for firings in [contents.ofRareActions, contents.ofRareInstances].map(interleaved) {
+      later += firings.dropFirst(Self.maxRareFirings)
+      for firing in firings.prefix(Self.maxRareFirings) {
+        let state = system.state(from: firing.state)
+        entries.append(Entry(state: state, isRare: true) { nil })
+        guard !limit.isReached, system.actions.indices.contains(firing.choice.action),
+          let target = unlessFailing({ scan.successor(of: state, firing.choice) })
+        else { continue }
+        entries.append(Entry(state: system.canonical(target), isRare: true) { nil })
+      }
+    }
+    entries += interleaved([later, interleaved(contents.ofOthers)]).map { Entry(state: system.state(from: $0.state)) { nil } }
+  }
+
+  /// Mixes the explored states with those of a run. The latter get a path if they have been explored too.
+  private mutating func merge(_ fired: [Entry]) {
+    let known = Dictionary(entries.map { ($0.state, $0.trace) }) { first, _ in first }
+    let traced = fired.map { Entry(state: $0.state, isRare: $0.isRare, trace: known[$0.state] ?? $0.trace) }
+    entries = traced.filter(\.isRare) + interleaved([entries, traced.filter { !$0.isRare }])
   }
 
   private static func entries(along trace: Trace, _ system: TransitionSystem) -> [Entry] {

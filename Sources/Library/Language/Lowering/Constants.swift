@@ -1,3 +1,4 @@
+import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
@@ -136,6 +137,10 @@ extension Model {
   ///
   /// - Throws: `ConstantError` for an unknown name, or for a text that is not a value of the constant's type.
   package func setting(_ values: [(name: String, text: String)]) throws(ConstantError) -> Model {
+    // The test of iteration orders sets the constants again, and must not take the parser's tables for the model's.
+    let wasIgnoring = ce_ignore_tables(true)
+    defer { ce_ignore_tables(wasIgnoring) }
+
     let constants = StoredProperty.all(of: type)
     var assignments: [(UnsafeMutableRawPointer) -> Void] = []
     for (name, text) in values {

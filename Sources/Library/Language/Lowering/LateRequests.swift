@@ -87,8 +87,10 @@ final class LateRequests: RequestDropping {
     kinds = []
     let eligible = sources.indices.filter { isEligible(sources[$0], in: system) }
     guard !eligible.isEmpty, !system.failsToRefineAtOnce else { return }
-    let limit = EvaluationLimit(.seconds(20))
-    defer { limit.end() }
+    SideBudget.current.run(.preparation, atMost: .seconds(20)) { choose(among: eligible, in: system, until: $0) }
+  }
+
+  private func choose(among eligible: [Int], in system: TransitionSystem, until limit: EvaluationLimit) {
     let states = PlainWalk.sample(of: system, walks: 16, steps: 100, until: limit)
     var room = Self.maxProbes
     for source in eligible {

@@ -214,10 +214,12 @@ final class CallReduction: CallReducing {
   ///
   /// - Returns: False if the attempt has to be replaced.
   private func survivesWalks(_ attempt: Attempt) -> Bool {
+    SideBudget.current.run(.preparation, atMost: .seconds(5)) { survivesWalks(attempt, until: $0) }
+  }
+
+  private func survivesWalks(_ attempt: Attempt, until limit: EvaluationLimit) -> Bool {
     let system = reduced(by: attempt)
     let records = attempt.merger.records
-    let limit = EvaluationLimit(.seconds(5))
-    defer { limit.end() }
 
     for seed in 0..<8 where !limit.isReached {
       let walk = PlainWalk(system, seed: seed)
@@ -243,12 +245,13 @@ final class CallReduction: CallReducing {
   /// Chooses the late requests to serve early, which are those that have no effect in any state of a few random walks.
   /// The search then repeats this test in the states that it reaches.
   private func chooseDrain(_ attempt: Attempt) -> RequestDrain? {
-    let channels = attempt.rules.channels.filter(\.hasLateRequests)
-    guard settings.merges, settings.drains, !channels.isEmpty else { return nil }
+    guard settings.merges, settings.drains, attempt.rules.channels.contains(where: \.hasLateRequests) else { return nil }
+    return SideBudget.current.run(.preparation, atMost: .seconds(5)) { chooseDrain(attempt, until: $0) }
+  }
 
+  private func chooseDrain(_ attempt: Attempt, until limit: EvaluationLimit) -> RequestDrain? {
+    let channels = attempt.rules.channels.filter(\.hasLateRequests)
     let system = reduced(by: attempt)
-    let limit = EvaluationLimit(.seconds(5))
-    defer { limit.end() }
     let states = PlainWalk.sample(of: system, walks: 16, steps: 60, until: limit)
 
     var chosen: [RequestShape] = []
@@ -271,10 +274,10 @@ final class CallReduction: CallReducing {
   private func giveUpUnlessWorthwhile(_ attempt: Attempt) {
     guard settings.needsGain, attempt.drain == nil, attempt.priority.actions.isEmpty else { return }
 
-    let limit = EvaluationLimit(.seconds(5))
-    defer { limit.end() }
-    let estimate = GainEstimate(rules: attempt.rules, merger: attempt.merger, origins: attempt.origins)
-    guard let call = estimate.obstacle() else { return }
+    let obstacle = SideBudget.current.run(.preparation, atMost: .seconds(5)) { _ in
+      GainEstimate(rules: attempt.rules, merger: attempt.merger, origins: attempt.origins).obstacle()
+    }
+    guard let call = obstacle else { return }
 
     giveUp(
       because: "the replies of \"\(call)\" cannot be merged, so the plain search is probably faster; "

@@ -217,7 +217,7 @@ extension Action {
       instanceCount: { part.of($0).pointee._instanceCount },
       arguments: { [Value(describing: part.of($0).pointee.choice(at: $1)!)] }, fairness: fairness, fault: fault,
       identity: .bytes(parameters: 1, limit: max(8, MemoryLayout<Elements.Choice>.size)) { source, k, _, bytes in
-        choices.write(part.of(source).pointee.choice(at: k), to: bytes)
+        choices.write(part.of(source).pointee._argument(of: k), to: bytes)
       }, parameterTypes: [Elements.Choice.self])
     if Elements._isNetwork { table.choiceOffset = part.offset }
   }

@@ -41,7 +41,9 @@ extension Model {
       throw refusal("a fixed iteration order needs SWIFT_DETERMINISTIC_HASHING=1 in the environment of the test")
     }
 
-    func make() throws(SpecificationError) -> TransitionSystem { try lower(ConstantChange()) }
+    func make() throws(SpecificationError) -> TransitionSystem {
+      try FixedClock.atStartingTime { () throws(SpecificationError) in try lower(ConstantChange()) }
+    }
     var system = try fixesNumbers ? FixedRandomNumbers.fromStart(make) : make()
     system.fixedInputs = inputs
     // A replay token must not fit a model that is the same, but draws real numbers.

@@ -269,7 +269,7 @@ public struct Model {
     }
     if faultBudget != .unlimited { system = system.withFaults(faultBudget) }
 
-    system.findHiddenInputs = { [system] in hiddenInputs(in: system, $0) }
+    system.findHiddenInputs = libraryTest(of: system)
     return system
   }
 }

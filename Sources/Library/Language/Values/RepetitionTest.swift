@@ -1,4 +1,3 @@
-import CDistCheckEngine
 import DistCheckKernel
 import Synchronization
 
@@ -50,12 +49,7 @@ final class RepetitionTest: Sendable {
       agrees = isSame()
     }
 
-    let draw = agrees || FixedRandomNumbers.areOn ? nil : FixedRandomNumbers.firstDraw { _ = isSame() }
     Self.end(in: cache, hasPassed: agrees)
-    if var draw {
-      ce_begin_failure_at(&draw)
-      ce_fail(RandomNumberCheck.reason, "")
-    }
     if !agrees { evaluationFailure(Self.failureMessage) }
   }
 

@@ -180,14 +180,17 @@ struct StateBridge {
 
     let packing = Packing(layout.withFreshCounters)
     let first = Set(states.map(packing.canonical))
-    RepetitionTest().run(after: true, .current) { Set(compute().map(packing.canonical)) == first }
+    RepetitionTest().run(after: true, .current) {
+      if Set(compute().map(packing.canonical)) == first { return true }
+      // There is no system yet on which the cause could be looked for afterwards.
+      AmbientInput.failIfOneChanges { compute().reduce(0) { $0 &+ BehaviourDigest.hash(of: packing.canonical($1)) } }
+      return false
+    }
   }
 
   func adapted(_ action: ActionTable, comparingBy comparison: SuccessorComparison) -> ActionTable {
     var adapted = action
-    let visited = VisitedStates(comparison.contentHash)
-    adapted.visited = visited
-    adapted.expand = Self.sampling(comparison.ghosts.fillingBefore(tested(action.expand, comparison)), into: visited)
+    adapted.expand = comparison.ghosts.fillingBefore(tested(action.expand, comparison))
     adapted.instanceCount = reading(action.instanceCount)
     adapted.arguments = reading(instance: action.arguments)
     adapted.isFair = action.isFair.map { judging(instance: $0) }
@@ -209,17 +212,6 @@ struct StateBridge {
 
   func adapted(_ expand: @escaping ActionTable.Expand) -> ActionTable.Expand {
     { run(expand, $0, $1, $2, $3, .current) }
-  }
-
-  private static func sampling(_ expand: @escaping ActionTable.Expand, into visited: VisitedStates)
-    -> ActionTable.Expand
-  {
-    { image, buffer, first, limit in
-      let room = buffer.pointee.room
-      let next = expand(image, buffer, first, limit)
-      if buffer.pointee.room < room && !ValueCache.current.isComparingCopies { visited.note(image) }
-      return next
-    }
   }
 
   private func tested(_ expand: @escaping ActionTable.Expand, _ comparison: SuccessorComparison) -> ActionTable.Expand {

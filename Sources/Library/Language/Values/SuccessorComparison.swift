@@ -4,12 +4,10 @@ import DistCheckKernel
 final class SuccessorComparison {
   private let packing: Packing
   let ghosts: ErasedGhosts
-  let contentHash: ContentHash
 
   /// - Parameter layout: The layout of a state, including its program counters.
   init(_ layout: Layout, initial: [UInt64]) {
     packing = Packing(layout.withFreshCounters)
-    contentHash = ContentHash(layout.withFreshCounters)
     ghosts = ErasedGhosts(layout, initial: initial)
   }
 

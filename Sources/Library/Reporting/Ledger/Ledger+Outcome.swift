@@ -54,6 +54,7 @@ extension Ledger {
     case notSelected
     case scenario
     case notReached
+    case sideWork
 
     case endedByViolation
     case afterFailure
@@ -76,6 +77,8 @@ extension Ledger {
       case .noModels: true
       // An assertion that no process reaches is vacuously true.
       case .notReached: true
+      // Side work has a limited share of a run, and the report says what it has left undone.
+      case .sideWork: true
       // The violation or the failure has an entry of its own, which decides the exit code.
       case .endedByViolation, .afterFailure: true
       case .stopped, .interrupted, .nothingToCheck, .forgotten: false
@@ -105,6 +108,7 @@ extension Ledger {
       case .notSelected: "the model's .checking(…) selects other properties"
       case .scenario: "a scenario is only a single execution"
       case .notReached: "no process reaches the assertion"
+      case .sideWork: "side work has a limited share of a run"
       case .endedByViolation: "the search ended at a violation"
       case .afterFailure: "an earlier error stopped the run"
       case .stopped: "the search stopped early"

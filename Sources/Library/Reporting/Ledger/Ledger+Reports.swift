@@ -22,6 +22,11 @@ extension Ledger.Entry {
       part(.property, name).close(as: .skipped(isDroppedByStart ? .startsLater : .notSelected))
     }
 
+    for unfinished in report.facts.unfinishedWork {
+      let costsVerdict = report.verdict == .inconclusive && unfinished.reason.stopReason != nil
+      part(.task, unfinished.work.title).close(as: .partlyChecked(costsVerdict ? .stopped : .sideWork))
+    }
+
     // The report of a scenario has no quantities.
     if report.scenario != nil { skipOpenParts(.scenario) }
     close(as: outcome(of: report))

@@ -45,7 +45,7 @@ extension Ledger {
       case property
       /// The check for deadlocks. It is a kind of its own, because a property can have any name.
       case deadlock
-      /// Work that belongs to no model, such as writing an export.
+      /// Other work, such as writing an export, or the side work of a model.
       case task
     }
 

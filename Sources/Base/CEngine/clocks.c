@@ -1,0 +1,212 @@
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+#include "clocks.h"
+
+#include <time.h>
+
+#include "ambient.h"
+#include "frames.h"
+#include "rebinding.h"
+#include "trials.h"
+#include "watch.h"
+
+#define BILLION INT64_C(1000000000)
+
+static _Thread_local ce_clock current;
+static _Thread_local bool hasAmbientRead;
+static bool hasReadClock;
+static bool hasReadStartingTime;
+static bool hasStartedThread;
+static int (*realClock)(clockid_t, struct timespec *) = clock_gettime;
+
+ce_clock *ce_current_clock(void) { return &current; }
+
+bool ce_has_read_clock(void) { return __atomic_load_n(&hasReadClock, __ATOMIC_RELAXED); }
+
+bool ce_has_read_starting_time(void) { return __atomic_load_n(&hasReadStartingTime, __ATOMIC_RELAXED); }
+
+bool ce_has_started_thread(void) { return __atomic_load_n(&hasStartedThread, __ATOMIC_RELAXED); }
+
+void ce_note_ambient_read(void) { hasAmbientRead = true; }
+
+bool ce_take_ambient_read(void) {
+  bool result = hasAmbientRead;
+  hasAmbientRead = false;
+  return result;
+}
+
+static int64_t real_time(clockid_t id) {
+  struct timespec time = {0};
+  realClock(id, &time);
+  return time.tv_sec * BILLION + time.tv_nsec;
+}
+
+int64_t ce_real_time(void) { return real_time(CLOCK_MONOTONIC); }
+
+#if defined(__linux__)
+#include <dlfcn.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/time.h>
+
+static void set_flag(bool *flag) {
+  if (!__atomic_load_n(flag, __ATOMIC_RELAXED)) __atomic_store_n(flag, true, __ATOMIC_RELAXED);
+}
+
+static bool is_evaluating(void) { return ce_crossings & 1; }
+
+// MARK: The starting time
+
+enum { clockCount = 12 };
+
+/// For each clock, its value when the command started. Whole seconds keep sums of `Date`s exact, and make all processes
+/// of one command agree.
+static int64_t startingTimes[clockCount];
+
+static void note_starting_times(void) {
+  const char *given = getenv("DISTCHECK_START_TIME");
+  int64_t age = given == NULL ? 0 : ce_real_time() - strtoll(given, NULL, 10);
+  for (clockid_t id = 0; id < clockCount; id++) {
+    int64_t time = real_time(id) - age;
+    bool isOfProcessor = id == CLOCK_PROCESS_CPUTIME_ID || id == CLOCK_THREAD_CPUTIME_ID;
+    startingTimes[id] = isOfProcessor || time < 0 ? 0 : time - time % BILLION;
+  }
+}
+
+// MARK: Waiting
+
+// Code that waits for a clock that stands still would never end. So the clock runs again after a sleep or very many
+// reads, until the thread next enters or leaves the specification.
+
+enum { mostReads = 100000 };
+
+static _Thread_local uint64_t waitingSince;
+static _Thread_local int64_t waitingReads;
+
+static int64_t *reads_of_this_evaluation(void) {
+  uint64_t now = ce_crossings + ce_guards;
+  if (waitingSince != now) waitingReads = 0;
+  waitingSince = now;
+  return &waitingReads;
+}
+
+static int (*realSleep)(const struct timespec *, struct timespec *);
+
+static int intercept_sleep(const struct timespec *duration, struct timespec *remaining) {
+  *reads_of_this_evaluation() = mostReads;
+  return realSleep(duration, remaining);
+}
+
+// MARK: Reading
+
+/// Returns how far from the starting time this read of a step or a property is.
+static int64_t note_read(void) {
+  set_flag(&hasReadClock);
+  hasAmbientRead = true;
+  int64_t position = current.position++;
+  if (current.watchedRead == current.position) {
+    current.read = (ce_fault){.isInEvaluation = true};
+    ce_note_frames(&current.read, 0);
+  }
+  if (!current.isFixed || (current.movedRead >= 0 && current.movedRead != position)) return 0;
+  return current.offset + current.tick * (position < 64 ? position : 64);
+}
+
+static int intercept_clock(clockid_t id, struct timespec *result) {
+  int status = realClock(id, result);
+  bool isInSetup = current.setupDepth > 0 && ce_is_guarded();
+  if (status != 0 || id < 0 || id >= clockCount || !(isInSetup || is_evaluating())) return status;
+
+  if (isInSetup) set_flag(&hasReadStartingTime);
+  int64_t shift = isInSetup ? 0 : note_read();
+  if (!isInSetup && !current.isFixed) return status;
+
+  bool isWaiting = ++*reads_of_this_evaluation() > mostReads;
+  int64_t time = (isWaiting ? result->tv_sec * BILLION + result->tv_nsec : startingTimes[id]) + shift;
+  if (time < 0) time = 0;
+  *result = (struct timespec){.tv_sec = time / BILLION, .tv_nsec = time % BILLION};
+  return 0;
+}
+
+static int intercept_time_of_day(struct timeval *result, void *zone) {
+  struct timespec time = {0};
+  if (zone != NULL) memset(zone, 0, sizeof(struct timezone));
+  if (result == NULL) return 0;
+  int status = intercept_clock(CLOCK_REALTIME, &time);
+  *result = (struct timeval){.tv_sec = time.tv_sec, .tv_usec = time.tv_nsec / 1000};
+  return status;
+}
+
+static time_t intercept_time(time_t *result) {
+  struct timespec time = {0};
+  intercept_clock(CLOCK_REALTIME, &time);
+  if (result != NULL) *result = time.tv_sec;
+  return time.tv_sec;
+}
+
+static clock_t intercept_processor_time(void) {
+  struct timespec time = {0};
+  intercept_clock(CLOCK_PROCESS_CPUTIME_ID, &time);
+  return time.tv_sec * CLOCKS_PER_SEC + time.tv_nsec / (BILLION / CLOCKS_PER_SEC);
+}
+
+static int intercept_timespec(struct timespec *result, int base) {
+  return base == TIME_UTC && intercept_clock(CLOCK_REALTIME, result) == 0 ? base : 0;
+}
+
+// MARK: Initialisers and threads
+
+static void (*realOnce)(void *, void (*)(void *), void *);
+
+/// Swift initialises a global or a static variable on its first use, which may be in a step.
+static void intercept_once(void *token, void (*initialize)(void *), void *context) {
+  current.setupDepth += 1;
+  realOnce(token, initialize, context);
+  current.setupDepth -= 1;
+}
+
+static int (*realThread)(pthread_t *, const pthread_attr_t *, void *(*)(void *), void *);
+
+static int intercept_thread(pthread_t *thread, const pthread_attr_t *attributes, void *(*run)(void *), void *context) {
+  // The engine starts threads of its own, but only from this executable, and never in an evaluation.
+  Dl_info caller, own;
+  bool isOfLibrary = dladdr(__builtin_return_address(0), &caller) != 0 && dladdr((void *)intercept_thread, &own) != 0 &&
+                     caller.dli_fbase != own.dli_fbase;
+  if (is_evaluating() || (isOfLibrary && current.setupDepth > 0)) set_flag(&hasStartedThread);
+  return realThread(thread, attributes, run, context);
+}
+
+// MARK: Installation
+
+static bool isIntercepted;
+
+static void install(void) {
+  // If the C library or the runtime is linked statically, its functions cannot be replaced.
+  void *clock = dlsym(RTLD_NEXT, "clock_gettime");
+  realSleep = dlsym(RTLD_NEXT, "nanosleep");
+  realOnce = dlsym(RTLD_NEXT, "swift_once");
+  realThread = dlsym(RTLD_NEXT, "pthread_create");
+  if (clock == NULL || realSleep == NULL || realOnce == NULL || realThread == NULL) return;
+
+  realClock = clock;
+  note_starting_times();
+  isIntercepted = ce_rebind("swift_once", (const void *)intercept_once, (const void *)install) &&
+                  ce_rebind("nanosleep", (const void *)intercept_sleep, NULL) &&
+                  ce_rebind("pthread_create", (const void *)intercept_thread, NULL) &&
+                  ce_rebind("clock_gettime", (const void *)intercept_clock, NULL) &&
+                  ce_rebind("gettimeofday", (const void *)intercept_time_of_day, NULL) &&
+                  ce_rebind("time", (const void *)intercept_time, NULL) &&
+                  ce_rebind("clock", (const void *)intercept_processor_time, NULL) &&
+                  ce_rebind("timespec_get", (const void *)intercept_timespec, NULL);
+}
+
+bool ce_intercept_clocks(void) {
+  static pthread_once_t once = PTHREAD_ONCE_INIT;
+  pthread_once(&once, install);
+  return isIntercepted;
+}
+#else
+bool ce_intercept_clocks(void) { return false; }
+#endif

@@ -1,0 +1,56 @@
+import DistCheckKernel
+import DistCheckRuntime
+import DistCheckSymmetry
+
+/// Tests determinism and symmetry on the firings of a `StepSample`.
+final class FiringCheck {
+  /// The number of permutations to try on a firing of a rare action. That is all of them for up to four identities.
+  /// Swapping neighbours is not enough, because it keeps the order of two candidates that are not neighbours.
+  private static let permutationsIfRare: Int = 24
+
+  private let system: TransitionSystem
+  private let determinism: DeterminismCheck
+  private let symmetry: SymmetryCheck?
+  private let orbitSize: Int
+  private let scan: SuccessorScan
+  /// Hashes of the tests that have been done. Many instances have the same states in their reservoirs.
+  private var done: Set<UInt64> = []
+
+  init(_ system: TransitionSystem, _ determinism: DeterminismCheck, _ symmetry: SymmetryCheck?) {
+    self.system = system
+    self.determinism = determinism
+    self.symmetry = symmetry
+    orbitSize = Int(min(Double(Self.permutationsIfRare), system.symmetry?.permutationCount ?? 1))
+    scan = SuccessorScan(system)
+  }
+
+  deinit { scan.deallocate() }
+
+  /// - Parameter isRare: Whether the action has few firings, so that each deserves a more thorough test.
+  func flaw(of firing: StepSample.Firing, isRare: Bool, testsSymmetry: Bool) -> Flaw? {
+    if isNew(firing.state, test: firing.choice.action),
+      let flaw = determinism.examine(action: firing.choice.action, in: firing.state, rounds: isRare ? 4 : 1)
+    {
+      return flaw
+    }
+    guard testsSymmetry, symmetry != nil else { return nil }
+    if let flaw = asymmetry(of: firing.state, isRare: isRare) { return flaw }
+
+    // A property may only begin to matter after a rare step.
+    let target = unlessFailing { [scan] in scan.successor(of: firing.state, firing.choice) }
+    return target.flatMap { asymmetry(of: system.canonical($0), isRare: isRare) }
+  }
+
+  private func asymmetry(of state: [UInt64], isRare: Bool) -> Flaw? {
+    guard isNew(state, test: isRare ? -1 : -2) else { return nil }
+    let seed = Int(hash(state, width: state.count) >> 8)
+    for image in 0..<(isRare ? orbitSize : 1) {
+      if let flaw = symmetry?.asymmetry(of: state, thorough: image == 0, seed: seed + image) { return flaw }
+    }
+    return nil
+  }
+
+  private func isNew(_ state: [UInt64], test: Int) -> Bool {
+    done.insert(mix(hash(state, width: state.count), test.word)).inserted
+  }
+}

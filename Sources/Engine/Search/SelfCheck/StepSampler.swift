@@ -1,0 +1,148 @@
+internal import CDistCheckEngine
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Offers the steps that one worker takes to the search's `StepSample`.
+///
+/// If the specification fails in this code, the rest of the steps are not offered. The search reports its own errors.
+final class StepSampler: WorkerFeature {
+  /// Beyond this many blocks that read the clock or random numbers, ever fewer are examined.
+  private static let examinedBlocks: Int = 16
+
+  let workspace: WorkerBlock
+  private unowned(unsafe) let sample: StepSample
+  private let scan: SuccessorScan
+  private let readingBlocks: UnsafeMutablePointer<Int> = .filled(with: 0)
+
+  init(_ workspace: WorkerBlock) {
+    self.workspace = workspace
+    sample = workspace.sample
+    scan = SuccessorScan(workspace.system)
+  }
+
+  func deallocate() {
+    scan.deallocate()
+    readingBlocks.deallocate()
+  }
+
+  private func state(ofSource source: Int) -> UnsafeMutablePointer<UInt64> {
+    block.sources + source &* workspace.packing.stateWords
+  }
+
+  private func origin(ofSource source: Int) -> StepSample.Origin {
+    StepSample.Origin(
+      depth: workerState.pointee.depth, logEntry: workspace.isLossy ? workspace.logEntry(ofSource: source) : nil)
+  }
+
+  // MARK: Firings
+
+  /// Offers the steps whose successors the block has gathered.
+  func offerGatheredSteps() {
+    guard workerState.pointee.depth > 0 else { return }
+    // This calls `ce_guard` itself, because `ignoringTraps` allocates memory.
+    var fault = ce_fault()
+    ce_guard(
+      { Unmanaged<StepSampler>.fromOpaque($0!)._withUnsafeGuaranteedRef { $0.offerRuns() } },
+      Unmanaged.passUnretained(self).toOpaque(), &fault, false)
+  }
+
+  private func offerRuns() {
+    let thresholds = sample.thresholds
+    let tellsInstancesApart = sample.tellsInstancesApart
+    let runs = block.runs
+    let ordinals = block.ordinals
+    var first = 0
+    var index = 0
+    while index < workerState.pointee.runCount {
+      let run = runs[index]
+      index &+= 1
+      defer { first = run.end }
+      // The states that another rank has sent come without their sources.
+      guard run.source >= 0, run.action >= 0 else { continue }
+
+      let ofAction = StepSample.reservoir(ofAction: run.action)
+      if ce_load(thresholds + ofAction) != 0 { offer(run, ordinal: Int(ordinals[first]), to: ofAction) }
+      guard tellsInstancesApart[run.action] else { continue }
+
+      let state = state(ofSource: run.source)
+      while first < run.end {
+        let ordinal = Int(ordinals[first])
+        let reservoir = sample.reservoir(ofAction: run.action, ordinal: ordinal, in: state)
+        if ce_load(thresholds + reservoir) != 0 { offer(run, ordinal: ordinal, to: reservoir) }
+        first &+= 1
+      }
+    }
+  }
+
+  private func offer(_ run: SuccessorRun, ordinal: Int, to reservoir: Int) {
+    let state = state(ofSource: run.source)
+    guard let hash = sample.hash.of(state: state), hash < sample.threshold(of: reservoir) else { return }
+    sample.offer(
+      Path.Choice(action: run.action, ordinal: ordinal), in: state, hash: hash, to: reservoir,
+      origin(ofSource: run.source))
+  }
+
+  /// Runs some actions in a source state that a cache has explored, and offers their steps.
+  ///
+  /// - Returns: Whether one of them is among the first firings of its action or instance.
+  func offerSteps(ofSource source: Int, where isWanted: (_ action: Int) -> Bool) -> Bool {
+    let state = state(ofSource: source)
+    guard let hash = sample.hash.of(state: state) else { return false }
+    let actions = workspace.system.actions.indices.filter(isWanted)
+    let origin = origin(ofSource: source)
+
+    var hasFirstFiring = false
+    ignoringTraps { [self] in
+      for action in actions {
+        scan.forEachSuccessor(of: state, action: action) { choice, _ in
+          if sample.offer(choice, in: state, hash: hash, origin) { hasFirstFiring = true }
+          return true
+        }
+      }
+    }
+    return hasFirstFiring
+  }
+
+  // MARK: Readers of the clock and of random numbers
+
+  /// Whether to call `offerReaders` for the block that has just been explored.
+  ///
+  /// A guard that compares the real clock with a deadline may never be true, so no firing would lead the test to it.
+  @inline(__always)
+  func seeksReaders() -> Bool {
+    guard ce_take_ambient_read() else { return false }
+    readingBlocks.pointee += 1
+    return readingBlocks.pointee <= Self.examinedBlocks || readingBlocks.pointee.nonzeroBitCount == 1
+  }
+
+  @inline(never)
+  func offerReaders(among sources: Range<Int>) {
+    for source in sources where !control.pointee.isLeft {
+      ignoringTraps { [self] in
+        for action in workspace.system.actions.indices { offerReads(of: action, inSource: source) }
+      }
+    }
+    _ = ce_take_ambient_read()
+  }
+
+  private func offerReads(of action: Int, inSource source: Int) {
+    let state = state(ofSource: source)
+    func offerIfRead(_ ordinal: Int, isAfterStep: Bool) {
+      guard ce_take_ambient_read(), let hash = sample.hash.of(state: state) else { return }
+      sample.offer(
+        Path.Choice(action: action, ordinal: ordinal), in: state, hash: hash,
+        to: sample.reservoir(ofReadsIn: action, isAfterStep: isAfterStep), origin(ofSource: source))
+    }
+
+    _ = ce_take_ambient_read()
+    scan.forEachSuccessor(of: state, action: action) { choice, successor in
+      offerIfRead(choice.ordinal, isAfterStep: false)
+      for check in workspace.checks.invariants + workspace.checks.goals { _ = evaluating { check.holds(successor) } }
+      for check in workspace.checks.steps { _ = evaluating { check.holds(state, successor) } }
+      _ = evaluating { workspace.system.isWithinConstraint(successor) }
+      offerIfRead(choice.ordinal, isAfterStep: true)
+      return true
+    }
+    offerIfRead(0, isAfterStep: false)
+  }
+}
