@@ -94,6 +94,46 @@ import Testing
       #expect(message.contains(".accepting(.fixedRandomNumbers)") && !message.contains("Set"))
     }
 
+    @Test func theRefusalOfAUUIDDoesNotRecommendFixedNumbers() throws {
+      let machine = Machine(Holder(field: "")) {
+        Action("name") { s in
+          _ = Self.draw()
+          s.field = UUID().uuidString
+        }
+      }
+      let message = try #require(try check(machine).fault?.fault.message)
+
+      #expect(message.hasPrefix("its result depends on `UUID()`"))
+      #expect(!message.contains("fixedRandomNumbers"))
+    }
+
+    @Test(arguments: [false, true]) func equalUUIDsAreNeverUnnoticed(isViolated: Bool) throws {
+      let machine = Machine(Holder(field: [UUID]())) {
+        Action("request") { s in s.field.count < 2 } then: { s in s.field.append(UUID()) }
+      } claims: {
+        Always("different") { s in !isViolated || Set(s.field).count == s.field.count }
+      }
+      let result = try check(fixed(machine))
+
+      #expect(result.verdict == (isViolated ? .violated : .holds))
+      #expect(result.description.contains("every step gets the same UUID"))
+    }
+
+    /// The step draws a number, but its result changes for another reason.
+    @Test func aHarmlessDrawIsNotBlamed() throws {
+      nonisolated(unsafe) var calls = 0
+      let machine = Machine(Holder(field: [Int]())) {
+        Action("count") { s in
+          _ = Self.draw()
+          calls += 1
+          s.field = [calls % 5]
+        }
+      }
+      let message = try #require(try check(machine).fault?.fault.message)
+
+      #expect(message.hasPrefix("its result changed when it was evaluated again"))
+    }
+
     @Test func aHarmlessDrawGetsARemark() throws {
       let machine = Machine(Holder(field: [Int]())) { Action("log") { s in s.field = [UUID().uuidString.count] } }
       let result = try check(machine)

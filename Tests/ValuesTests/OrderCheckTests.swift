@@ -59,7 +59,7 @@ import Testing
     let found = model.hiddenInputs(in: try model.lowered(), .reachable, stepLimit: 2)
 
     #expect(found.fault == nil)
-    #expect(found.remarks.contains { $0.text.hasPrefix("only a sample of the states") })
+    #expect(found.gaps.contains { $0.text.hasPrefix("only a sample of the states") })
   }
 
   struct Counter: Specification {
@@ -71,7 +71,7 @@ import Testing
   @Test func aChangedConstantIsNoTable() throws {
     let model = try Model("changed", Counter()).setting([("top", "9")])
 
-    #expect(model.hiddenInputs(in: try model.lowered(), .reachable, stepLimit: 2).remarks.isEmpty)
+    #expect(model.hiddenInputs(in: try model.lowered(), .reachable, stepLimit: 2).gaps.isEmpty)
   }
 
   @Test func theOrderOfAChangedConstantIsNoticed() throws {
@@ -158,8 +158,9 @@ import Testing
     system.findHiddenInputs = nil
 
     #expect(model.hiddenInputs(in: system, .reachable, stepLimit: 8).fault == nil)
-    #expect(Checker(system).check().holds)
-    #expect(model.hiddenInputs(in: system, .reachable, stepLimit: 8).fault?.place == "action drop")
+    let result = Checker(system).check()
+    #expect(result.holds)
+    #expect(model.hiddenInputs(in: system, .reachable, result.sample, stepLimit: 8).fault?.place == "action drop")
   }
 
   @Test func aSimulationIsTestedToo() throws {

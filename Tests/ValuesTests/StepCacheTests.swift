@@ -65,16 +65,10 @@ import Testing
       let cached = try run.result(thresholds, of: systems[1])
       #expect(cached.comparableParts == plain.comparableParts, "seed \(seed)")
       #expect(plain.facts.stepCache == nil)
-      if plain.verdict == .holds {
-        for (left, right) in zip(systems[0].actions, systems[1].actions) where left.visited != nil {
-          let samples = [try #require(left.visited), try #require(right.visited)]
-          // A self-check can expand states outside the constraint, which displace the states with the largest hashes.
-          let threshold = min(samples[0].threshold, samples[1].threshold)
-          let kept = samples.map { sample in
-            sample.states.filter { systems[0].isWithinConstraint($0) && sample.hash.of(state: $0)! < threshold }
-          }
-          #expect(kept[0] == kept[1], "seed \(seed) samples other states for hidden inputs")
-        }
+      // A resumed search has lost the earlier part of its sample, at a point that the cache can move.
+      if plain.verdict == .holds && !run.resumes {
+        let samples = try [plain, cached].map { try #require($0.sample).contents.all.map { [$0.hash] + $0.state } }
+        #expect(samples[0] == samples[1], "seed \(seed) samples other steps")
       }
 
       states += plain.distinctStates - plain.unexploredStates

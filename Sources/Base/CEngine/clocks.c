@@ -49,6 +49,7 @@ int64_t ce_real_time(void) { return real_time(CLOCK_MONOTONIC); }
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/time.h>
 
 static void set_flag(bool *flag) {
@@ -170,11 +171,11 @@ static void intercept_once(void *token, void (*initialize)(void *), void *contex
 static int (*realThread)(pthread_t *, const pthread_attr_t *, void *(*)(void *), void *);
 
 static int intercept_thread(pthread_t *thread, const pthread_attr_t *attributes, void *(*run)(void *), void *context) {
-  // The engine starts threads of its own, but only from this executable, and never in an evaluation.
+  // The engine starts threads of its own, but only from its own code, and never in an evaluation.
   Dl_info caller, own;
-  bool isOfLibrary = dladdr(__builtin_return_address(0), &caller) != 0 && dladdr((void *)intercept_thread, &own) != 0 &&
-                     caller.dli_fbase != own.dli_fbase;
-  if (is_evaluating() || (isOfLibrary && current.setupDepth > 0)) set_flag(&hasStartedThread);
+  bool isForeign = dladdr(__builtin_return_address(0), &caller) != 0 && dladdr((void *)intercept_thread, &own) != 0 &&
+                   caller.dli_fbase != own.dli_fbase;
+  if (is_evaluating() || (isForeign && current.setupDepth > 0)) set_flag(&hasStartedThread);
   return realThread(thread, attributes, run, context);
 }
 
@@ -184,15 +185,16 @@ static bool isIntercepted;
 
 static void install(void) {
   // If the C library or the runtime is linked statically, its functions cannot be replaced.
-  void *clock = dlsym(RTLD_NEXT, "clock_gettime");
-  realSleep = dlsym(RTLD_NEXT, "nanosleep");
-  realOnce = dlsym(RTLD_NEXT, "swift_once");
-  realThread = dlsym(RTLD_NEXT, "pthread_create");
+  void *clock = dlsym(RTLD_DEFAULT, "clock_gettime");
+  realSleep = dlsym(RTLD_DEFAULT, "nanosleep");
+  realOnce = dlsym(RTLD_DEFAULT, "swift_once");
+  realThread = dlsym(RTLD_DEFAULT, "pthread_create");
   if (clock == NULL || realSleep == NULL || realOnce == NULL || realThread == NULL) return;
 
   realClock = clock;
   note_starting_times();
-  isIntercepted = ce_rebind("swift_once", (const void *)intercept_once, (const void *)install) &&
+  // The variables of a specification and of the modules that it imports are in the executable.
+  isIntercepted = ce_rebind("swift_once", (const void *)intercept_once, (const void *)getauxval(AT_PHDR)) &&
                   ce_rebind("nanosleep", (const void *)intercept_sleep, NULL) &&
                   ce_rebind("pthread_create", (const void *)intercept_thread, NULL) &&
                   ce_rebind("clock_gettime", (const void *)intercept_clock, NULL) &&

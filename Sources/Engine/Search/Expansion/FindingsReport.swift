@@ -14,6 +14,21 @@ struct FindingsReport {
   let paths: ([Position]) -> [Path?]
 
   func add(to result: inout CheckResult) {
+    var completed = result
+    do {
+      try catchingEvaluationErrors { [blank = result] in
+        var own = blank
+        addWithTraces(to: &own)
+        completed = own
+      }
+      result = completed
+    } catch {
+      // The search has taken these steps without an error, so the specification cannot be deterministic.
+      refuse(Flaw(place: "specification", message: error.message), at: nil, in: &result)
+    }
+  }
+
+  private func addWithTraces(to result: inout CheckResult) {
     var violated = system.properties.indices.filter { !isSometimes($0) && findings.properties[$0] != nil }
     let wanted = system.properties.indices.filter {
       isSometimes($0) && findings.properties[$0] != nil && wantedWitnesses.contains(system.properties[$0].name)
