@@ -44,7 +44,7 @@ extension GenericInduction {
     }
   }
 
-  /// The actions that are never enabled, and the actions that may trap. It is an error if the compiled code takes an
+  /// The actions that are never enabled, and the code that may trap. It is an error if the compiled code takes an
   /// action that appears never to be enabled, since the proof would then be vacuous.
   package func examineActions(given proved: [Claim], _ validations: [Validation]) throws -> (
     idle: [String], failing: [String]
@@ -63,8 +63,8 @@ extension GenericInduction {
     let mayFail = try arePossible(zip(traps, areOpen).map { $1 ? $0 : [.no] }, Attempt(effort: 300))
     let mayRun = try arePossible(system.transitions.map { given($0) + [$0.isTaken] }, Attempt(effort: 50))
 
-    for (transition, mayFail) in zip(system.transitions, mayFail) {
-      if mayFail {
+    for (transition, fails) in zip(system.transitions, mayFail) {
+      if fails {
         failing.append((transition.name ?? "the initial states") + (transition.line.map { " (line \($0))" } ?? ""))
       }
       guard let name = transition.name, !zip(system.transitions, mayRun).contains(where: { $0.name == name && $1 })
@@ -72,7 +72,15 @@ extension GenericInduction {
       if validations.contains(where: { $0.taken.contains(name) }) {
         throw Disagreement(subject: "the formulas never enable the action \(name), but the compiled code takes it")
       }
-      idle.append(name)
+      // An action that traps whenever it runs is still enabled.
+      if !zip(system.transitions, mayFail).contains(where: { $0.name == name && $1 }) { idle.append(name) }
+    }
+
+    for (name, trap, given) in [
+      ("the state constraint", system.constraintMayFail, premises),
+      ("the declarations, at some sizes", system.declarationsMayFail, [system.premise]),
+    ] where try trap != .no && isPossible(given + [trap], 300) {
+      failing.append(name)
     }
     return (idle, failing)
   }

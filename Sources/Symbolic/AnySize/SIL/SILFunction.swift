@@ -7,6 +7,8 @@ struct Convention {
   var results: [Bool] = []
   /// The number of addresses that precede the parameters. They are for indirect results and for an indirect error.
   var leading: Int = 0
+  /// The type of the only result, such as `Bool`. Nil if there are several, or none.
+  var resultType: Substring?
 
   init(_ type: Substring) throws {
     let words = type.pieces(" ")
@@ -18,6 +20,7 @@ struct Convention {
     let rest = type[words[arrow].endIndex...].dropFirst()
     let all = rest.hasPrefix("(") ? rest.group("(")?.inside.pieces() ?? [] : [rest]
     results = all.filter { !$0.hasPrefix("@error") }.map { $0.hasPrefix("@out ") }
+    resultType = results.count == 1 ? all.first?.before(" {") : nil
     leading = all.count { $0.hasPrefix("@out ") || $0.hasPrefix("@error_indirect ") }
   }
 }
@@ -50,6 +53,8 @@ final class SILInstruction {
       Int(rest.before(":")).flatMap { $0 > 0 ? (String(file), $0) : nil }
     }
   }
+
+  var callsNeverFunction: Bool { name == "apply" && (try? convention.get())?.resultType == "Never" }
 
   static func numbers(after mark: String, in text: Substring) -> [Int] {
     sequence(first: text) { $0.cut(at: mark)?.after }.dropFirst().compactMap { Int($0.prefix(while: \.isNumber)) }

@@ -24,6 +24,8 @@ final class Types {
   /// Types whose size is a literal.
   private(set) var fixed: Set<String> = []
   private(set) var hasCapacities: Bool = false
+  /// Whether the formulas have an `Int` that could overflow in the compiled code.
+  var hasUnboundedIntegers: Bool = false
   private var shapes: [SwiftType: Shape] = [:]
   private var parsed: [[String: SwiftType]: [Substring: SwiftType]] = [:]
 
@@ -151,7 +153,9 @@ final class Types {
 
     switch (declarations.libraryName(of: type), arguments.count) {
     case ("Bool", 0): return .scalar(.boolean)
-    case ("Int", 0): return .scalar(.integer)
+    case ("Int", 0):
+      if isReadingState { hasUnboundedIntegers = true }
+      return .scalar(.integer)
     case ("Transport", 0): return .transport
     case ("ID", 2):
       let size = try number(arguments[1])

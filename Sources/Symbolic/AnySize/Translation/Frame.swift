@@ -42,11 +42,14 @@ final class Frame {
   static func gather(_ values: [Symbolic]) -> Symbolic { values.count == 1 ? values[0] : .tuple(values) }
 
   func run(_ arguments: [Symbolic]) throws -> Symbolic {
-    let edges = try enter(Edge(target: 0, arguments: arguments, memory: machine.memory))
+    let before = machine.memory
+    let edges = try enter(Edge(target: 0, arguments: arguments, memory: before))
     guard edges.allSatisfy({ $0.target == nil }) else { throw Refusal.unknown("jump into a loop") }
-    guard let end = Edge.merge(edges) else { return .undefined }
-    machine.memory = end.memory
-    return end.arguments[0]
+    // A function without a path to a `return` always traps, so it has no effect, and any result will do. The
+    // library's functions need a formula as the result of a predicate.
+    let end = Edge.merge(edges)
+    machine.memory = end?.memory ?? before
+    return end?.arguments[0] ?? (function.convention.resultType == "Bool" ? .scalar(.no) : .undefined)
   }
 
   // MARK: Control flow
@@ -103,7 +106,11 @@ final class Frame {
     guard let last = block.instructions.last else { throw Refusal.unknown("empty block") }
     for instruction in block.instructions.dropLast() {
       machine.place = instruction.place ?? machine.place
+      let hadTrapped = machine.hasTrapped
       let result = try machine.recovering(with: .opaque) { try execute(instruction) }
+      // In raw SIL, the code after a call such as `fatalError()` is still there, and may read uninitialised variables.
+      // Any other trap may come from a ghost field, in which case the step continues (see `GhostFields`).
+      if machine.hasTrapped, instruction.callsNeverFunction || !hadTrapped && machine.ghosts == nil { return [] }
       for (index, register) in instruction.results.enumerated() {
         registers[register] = instruction.name == "destructure_tuple" ? result["\(index)"] : result
       }

@@ -25,6 +25,9 @@ package final class GenericSystem {
   private(set) var state: Symbolic = .undefined
   private(set) var transitions: [Transition] = []
   private(set) var constraint: Term = .yes
+  private(set) var constraintMayFail: Term = .no
+  /// The condition on the sizes under which an assumption, or the code that lists the actions or properties, may trap.
+  private(set) var declarationsMayFail: Term = .no
   private(set) var assumed: Term = .yes
   package private(set) var claims: [Claim] = []
   /// The properties that the proof leaves out, such as those that are neither invariants nor step properties.
@@ -98,9 +101,11 @@ package final class GenericSystem {
         if !hasDefault { pinnedConstants.append(name) }
         return !hasDefault
       }
-      try machine.recovering(with: (), isDeclaration: true, readAssumptions)
-      try machine.recovering(with: (), isDeclaration: true, readTransitions)
-      try readClaims(input.sample.json["properties"])
+      declarationsMayFail = try machine.isolated {
+        try machine.recovering(with: (), isDeclaration: true, readAssumptions)
+        try machine.recovering(with: (), isDeclaration: true, readTransitions)
+        try readClaims(input.sample.json["properties"])
+      }.failure.possible
     } catch var refusal as Refusal {
       refusal.place = refusal.place ?? machine.place
       throw refusal
@@ -114,6 +119,7 @@ package final class GenericSystem {
   }
   package var fixedTypes: [String] { machine.types.fixed.sorted() }
   package var hasCapacities: Bool { machine.types.hasCapacities }
+  package var hasUnboundedIntegers: Bool { machine.types.hasUnboundedIntegers }
   package var hasConstraint: Bool { constraint != .yes }
 
   package var actionCount: Int { transitions.count { $0.name != nil } }
@@ -255,7 +261,8 @@ package final class GenericSystem {
         )
       }
       // The list of assumptions can depend on the sizes, so an assumption applies only at the sizes that declare it.
-      let holds = try machine.pure { try machine.call(assumption["holds"]!).term }.result
+      let (holds, failure) = try machine.pure { try machine.call(assumption["holds"]!).term }
+      machine.fail(if: .no, possibly: element.condition & failure.possible)
       if holds != .yes { assumptions.append(assumption.title) }
       assumed = assumed & (!element.condition | holds)
     }
@@ -290,7 +297,9 @@ package final class GenericSystem {
     if machine.types.survey == nil {
       machine.ghosts = try GhostFields(in: state, of: machine.types.type("Self.State", ["Self": type]), machine)
     }
-    constraint = try machine.pure { try machine.condition(member("constraint", [state, specification])) }.result
+    let evaluated = try machine.pure { try machine.condition(member("constraint", [state, specification])) }
+    constraint = evaluated.result & !evaluated.failure.certain
+    constraintMayFail = evaluated.failure.possible
 
     for (action, element) in try declarations("actions") {
       machine.place = action.place

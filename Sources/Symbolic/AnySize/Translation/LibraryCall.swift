@@ -100,6 +100,14 @@ struct LibraryCall {
     return .scalar(number)
   }
 
+  /// Notes an operation on `Int` that may overflow in the compiled code even if the state has no `Int`. Sums and small
+  /// multiples of sizes, counts and bounded numbers stay far below `Int.max` in any model that can be run.
+  func noteUncheckedArithmetic(_ sign: String, _ left: Term, _ right: Term) {
+    let isProduct = sign == "*" && left.literal == nil && right.literal == nil
+    let isLarge = [left, right].contains { $0.first { $0.literal?.magnitude ?? 0 > Int32.max } != nil }
+    if isProduct || isLarge { machine.types.hasUnboundedIntegers = true }
+  }
+
   var ownSort: Sort {
     get throws {
       try machine.types.shape(of: SwiftType(name: String(baseName.before(".")), arguments: Array(types.prefix(2))))

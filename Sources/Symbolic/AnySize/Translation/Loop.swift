@@ -120,7 +120,12 @@ final class Loop {
       let bounds = [failure.certain, failure.possible].map { resolved($0, at: single) }.map {
         isCarried($0) || !unknowns.functions.isEmpty && $0 != .no ? nil : some($0)
       }
-      machine.fail(if: exits.isEmpty ? bounds[0] ?? .no : .no, possibly: bounds[1] ?? .yes)
+      // An iteration that leaves the loop may come before the one that traps.
+      var certain = bounds[0] ?? .no
+      if certain != .no, !exits.isEmpty {
+        certain = certain & !some(.any(exits.map(\.condition)) & !failure.certain)
+      }
+      machine.fail(if: certain, possibly: bounds[1] ?? .yes)
       return try leave(by: exits, initial)
     }
   }

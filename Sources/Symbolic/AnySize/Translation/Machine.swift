@@ -93,6 +93,9 @@ final class Machine {
     failure = Failure(certain: failure.certain | certain, possible: failure.possible | (possible ?? certain))
   }
 
+  /// Whether every path through the code that is running has trapped.
+  var hasTrapped: Bool { failure.certain == .yes }
+
   /// Returns the failures of `body` instead of recording them.
   func isolated<Result>(_ body: () throws -> Result) rethrows -> (result: Result, failure: Failure) {
     let outer = failure

@@ -6,6 +6,7 @@ struct Primitives {
   static let table: [String: Meaning] = {
     var all = Primitives()
     all.addLanguage()
+    all.addTraps()
     all.addNames()
     all.addNumbers()
     all.addSets()
@@ -37,19 +38,6 @@ struct Primitives {
     add("Swift.Bool.init(_builtinBooleanLiteral:) Swift.Int.init(_builtinIntegerLiteral:)") { $0[0] }
     add("Swift.StaticString.init(…) Swift.UInt.init(_builtinIntegerLiteral:) Swift._diagnoseUnexpectedNilOptional(…)") {
       _ in .opaque
-    }
-
-    // These calls need no translation: the `unreachable` instruction that follows them records the trap.
-    add("Swift.fatalError(_:file:line:) Swift.preconditionFailure(_:file:line:)") { _ in .opaque }
-    // The optimiser drops a call of `Swift.assert`, so a proof must not rely on the assertion.
-    add("Swift.assert(_:_:file:line:)") { call in
-      let (holds, failure) = try call.machine.pure { try call.machine.call(call[0]).term }
-      call.machine.fail(if: .no, possibly: !holds | failure.possible)
-      return .nothing
-    }
-    add("Swift.precondition(_:_:file:line:)") { call in
-      call.machine.fail(if: try !call.machine.call(call[0]).term)
-      return .nothing
     }
 
     term("Swift.Bool.!") { try !$0[0].term }
@@ -154,6 +142,28 @@ struct Primitives {
     add("Swift.Array.+") { .array(try $0[0].elements + $0[1].elements) }
   }
 
+  private mutating func addTraps() {
+    add("Swift.fatalError(_:file:line:) Swift.preconditionFailure(_:file:line:)") { call in
+      call.machine.fail(if: .yes)
+      return .undefined
+    }
+    add("Swift.precondition(_:_:file:line:)") { call in
+      call.machine.fail(if: try !call.machine.call(call[0]).term)
+      return .nothing
+    }
+
+    // The optimiser drops these calls, so a proof must not rely on the assertion.
+    add("Swift.assert(_:_:file:line:)") { call in
+      let (holds, failure) = try call.machine.pure { try call.machine.call(call[0]).term }
+      call.machine.fail(if: .no, possibly: !holds | failure.possible)
+      return .nothing
+    }
+    add("Swift.assertionFailure(_:file:line:)") { call in
+      call.machine.fail(if: .no, possibly: .yes)
+      return .nothing
+    }
+  }
+
   /// Strings can be concatenated, but not inspected.
   private mutating func addNames() {
     add("Swift.String.init(_builtinStringLiteral:utf8CodeUnitCount:isASCII:) Swift.String.init(stringInterpolation:)") {
@@ -212,9 +222,16 @@ struct Primitives {
     for (sign, operation) in operations {
       add("Swift.Int.\(sign) Bounded.\(sign)") { call in
         let result = try operation(call[0].term, call[1].term)
-        return call.callee.result == "Swift.Int" ? .scalar(result) : try call.checked(result)
+        guard call.callee.result == "Swift.Int" else { return try call.checked(result) }
+        try call.noteUncheckedArithmetic(sign, call[0].term, call[1].term)
+        return .scalar(result)
       }
-      add("Swift.Int.\(sign)=") { call in try call.update(0) { .scalar(try operation($0.term, call[1].term)) } }
+      add("Swift.Int.\(sign)=") { call in
+        try call.update(0) {
+          try call.noteUncheckedArithmetic(sign, $0.term, call[1].term)
+          return .scalar(try operation($0.term, call[1].term))
+        }
+      }
       add("Bounded.\(sign)=") { call in try call.update(0) { try call.checked(operation($0.term, call[1].term)) } }
     }
 

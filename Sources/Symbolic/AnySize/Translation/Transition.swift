@@ -70,7 +70,8 @@ extension Transition {
     machine.ghosts?.beginAction()
     let failure = try machine.pure {
       let result = try machine.call(action["when"] ?? .defaulted, [state] + arguments)
-      let isEnabled = try (try? result.term) ?? result.isPresent
+      // A `finding:` closure that always traps has no result.
+      let isEnabled = try result.isUndefined && machine.hasTrapped ? .no : (try? result.term) ?? result.isPresent
       if case .record = result { arguments.append(result["some"]) }
       isTaken = isTaken & isEnabled
       guard let effect = action["then"] ?? action["effect"], isTaken != .no else { return }

@@ -136,7 +136,11 @@ package final class Validation {
         guard structure.holds(transition.isTaken), structure.spend(extent) else { return }
         let next = try structure.numbers(of: transition.next, system.shape)
         guard let holds = real[next] else {
-          if areAll, !structure.holds(transition.mayFail) { throw disagreement } else { return }
+          if areAll, !structure.holds(transition.mayFail), name == nil || !structure.holds(system.constraintMayFail) {
+            throw disagreement
+          } else {
+            return
+          }
         }
         missing.remove(next)
         if system.claims.contains(where: { holds[$0.name] == false && structure.holds($0.after[index]) }) {
