@@ -68,6 +68,10 @@ public enum Event: ReflectedCodable, Sendable {
     /// The type of the specification with its sizes, such as `Raft<3>`.
     package var typeName: String?
     package var traits: ModelTraits?
+    /// Whether an earlier model of the file may accept this model's replay tokens. The command sets this.
+    package var resemblesEarlierModel: Bool?
+    /// Whether an earlier model, of another specification, has the same name. The command sets this too.
+    package var repeatsName: Bool?
     /// The failure that prevented the model's constants from being read.
     public var failure: Failure?
 
@@ -244,6 +248,19 @@ public enum Event: ReflectedCodable, Sendable {
     public var frames: [UInt64]
     /// Whether a checkpoint could not be resumed.
     package var isAboutCheckpoint: Bool?
+    /// Set if the command should ask again in another way, instead of showing the failure.
+    package var retry: Retry?
+
+    package enum Retry: String, Codable, Sendable {
+      /// The model has no remote calls, or its search plan rules out merging them.
+      case cannotMergeCalls
+    }
+
+    package static func retry(_ reason: Retry) -> Self {
+      var failure = Self(code: Status.internalError.rawValue, message: "the search cannot start: \(reason.rawValue)")
+      failure.retry = reason
+      return failure
+    }
 
     public init(
       code: Int, message: String, model: String? = nil, isInSpecification: Bool = false, line: Int? = nil,

@@ -123,7 +123,7 @@ extension Report.Fault: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("message", \.message), .key("place", \.place), .key("line", \.line), .key("trace", \.trace),
-    .sparse("frames", \.frames), .sparse("file", \.file),
+    .sparse("frames", \.frames), .sparse("file", \.file), .sparse("fullNetwork", \.capacityOfFullNetwork),
   ]
 }
 

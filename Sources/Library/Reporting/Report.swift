@@ -129,6 +129,8 @@ public struct Report: Equatable, Sendable {
     public var trace: Trace?
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
+    /// See `EvaluationError.capacityOfFullNetwork`. Only the command reads this, to decide whether to search again.
+    package var capacityOfFullNetwork: Int?
   }
 
   public struct Allocation: Equatable, Sendable {
@@ -286,7 +288,8 @@ extension Report {
       let location = $0.location ?? $0.action.map { result.actions[$0].location }
       return Fault(
         message: $0.messageWithField, place: $0.place, line: location?.line, frames: $0.fault.frames,
-        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) }, file: location?.companion(of: specification))
+        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) }, file: location?.companion(of: specification),
+        capacityOfFullNetwork: $0.fault.capacityOfFullNetwork)
     }
 
     faults = result.faults

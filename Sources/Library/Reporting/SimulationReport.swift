@@ -110,7 +110,8 @@ extension SimulationReport {
       let location = $0.location ?? $0.action.map { result.actions[$0].location }
       return Report.Fault(
         message: $0.messageWithField, place: $0.place, line: location?.line, frames: $0.fault.frames,
-        trace: $0.trace.map { Report.Trace($0) }, file: location?.companion(of: specification))
+        trace: $0.trace.map { Report.Trace($0) }, file: location?.companion(of: specification),
+        capacityOfFullNetwork: $0.fault.capacityOfFullNetwork)
     }
   }
 

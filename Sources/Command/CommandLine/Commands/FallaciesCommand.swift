@@ -85,7 +85,7 @@ private struct FallacyCheck {
         property: report.violatedProperty?.name ?? report.fault?.message ?? "", faults: faults.fewest ?? [],
         states: report.counterexample?.steps.count ?? 0,
         replayCommand: chosen.runner.replayCommand(
-          options.choice.constants.settings + changed, options.choice.compilation.companions,
+          chosen.model, options.choice.constants.settings + changed, options.choice.compilation.companions,
           report.counterexample?.token ?? ""))
     case .inconclusive: return .unknown(report.stopReason == .timeout ? "stopped after \(limit.text)" : report.finding)
     case .holds where !options.safety && report.quantities.contains { !$0.question.claims.isEmpty }:

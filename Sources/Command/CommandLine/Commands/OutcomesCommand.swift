@@ -43,7 +43,7 @@ struct OutcomesCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       deadline: limit?.deadline)
     guard case .outcomes(let report)? = events.last else { throw CommandError.noReport }
     let command = report.undecided.map {
-      chosen.runner.replayCommand(choice.constants.settings, choice.compilation.companions, $0.token)
+      chosen.runner.replayCommand(chosen.model, choice.constants.settings, choice.compilation.companions, $0.token)
     }
     var options = TextRecorder.Options()
     options.isFull = full.isSet

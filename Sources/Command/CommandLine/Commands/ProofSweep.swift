@@ -20,8 +20,7 @@ struct ProofSweep {
 
   /// - Returns: The earlier size whose invariants were enough for this size, if any.
   mutating func add(_ report: ProofReport, as label: String) -> String? {
-    let isViolated = report.properties.contains { $0.isViolated == true }
-    results.append((label, report.isProved ? .proved : isViolated ? .violated : .open))
+    results.append((label, report.isProved ? .proved : report.isViolated ? .violated : .open))
     guard report.isProved, !report.found.isEmpty else { return nil }
     guard let index = inferences.firstIndex(where: { Set(report.found).isSubset(of: $0.lemmas) }) else {
       inferences.append((report.found, [label]))

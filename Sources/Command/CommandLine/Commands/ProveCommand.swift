@@ -170,18 +170,16 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
 }
 
 extension ProofReport {
-  var status: Status {
-    isProved
-      ? .success
-      : properties.contains { $0.isViolated == true && (anySize == nil || !$0.isStrengthening) }
-        ? .safety : .inconclusive
-  }
+  /// Whether a run violates a property. A false lemma is a mistake in the proof, and not in the protocol.
+  var isViolated: Bool { properties.contains { $0.isViolated == true && !$0.isStrengthening } }
+
+  var status: Status { isProved ? .success : isViolated ? .safety : .inconclusive }
 
   /// `Inductive` properties get no replay command, because a replay does not check them.
   mutating func addReplayCommands(of model: CompiledModel, _ companions: [String]) {
     for (index, property) in properties.enumerated() where !property.isStrengthening {
       properties[index].replayCommand = property.counterexample.map {
-        model.runner.replayCommand(model.values.map { "\($0.name)=\($0.value)" }, companions, $0.token)
+        model.runner.replayCommand(model.model, model.values.map { "\($0.name)=\($0.value)" }, companions, $0.token)
       }
     }
   }

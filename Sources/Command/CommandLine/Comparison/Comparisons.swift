@@ -35,7 +35,7 @@ final class Comparisons: @unchecked Sendable {
     func wait() async { await task?.value }
 
     /// Runs the search of the model, and stops it as soon as a difference is found.
-    func during(_ search: () async throws -> Report) async rethrows -> Report {
+    func during<Result>(_ search: () async throws -> Result) async rethrows -> Result {
       lock.withLock { isSearching = true }
       defer { lock.withLock { isSearching = false } }
       return try await search()

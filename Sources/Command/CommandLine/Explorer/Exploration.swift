@@ -17,8 +17,10 @@ struct Exploration: Sendable {
     (chosen, allModels) = try await choice.compile(for: "explore", faults: faults, start: start)
   }
 
-  func model(of token: String) async throws -> String {
-    guard let name = await chosen.runner.model(of: token, among: allModels, chosen.values) else {
+  /// - Parameter wanted: The model that the replay command names, if it names one.
+  func model(of token: String, named wanted: String? = nil) async throws -> String {
+    let candidates = allModels.filter { wanted.map($0.isSelected) ?? true }
+    guard let name = await chosen.runner.model(of: token, among: candidates, chosen.values) else {
       throw CommandError(
         .usage, "the token belongs to another specification, to other constants, or to an earlier version")
     }
@@ -74,6 +76,6 @@ struct Exploration: Sendable {
   }
 
   func replayCommand(_ token: String) -> String {
-    chosen.runner.replayCommand(choice.constants.settings, choice.compilation.companions, token)
+    chosen.runner.replayCommand(chosen.model, choice.constants.settings, choice.compilation.companions, token)
   }
 }

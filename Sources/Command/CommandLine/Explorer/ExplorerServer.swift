@@ -129,13 +129,14 @@ struct ExplorerServer: Sendable {
   /// Finds the model and the constants of a counterexample, given its token or its whole `replay:` line.
   private func load(_ text: String, _ choice: Choice) async throws -> JSON {
     var choice = choice
-    choice.model.model = nil
     let words = text.shellWords
     func values(of option: String) -> [String] { zip(words, words.dropFirst()).filter { $0.0 == option }.map(\.1) }
+    let joined = words.first { $0.hasPrefix("--model=") }.map { String($0.trimmingPrefix("--model=")) }
+    choice.model.model = values(of: "--model").first ?? joined
     let token = values(of: "--replay").first ?? text.firstMatch(of: /--replay=(\S+)/).map { String($0.1) }
     if token != nil { choice.model.constants.settings = values(of: "-D") }
     let found = token ?? text.trimmingCharacters(in: .whitespacesAndNewlines)
-    let model = try await Exploration(choice.model, faults: choice.faults).model(of: found)
+    let model = try await Exploration(choice.model, faults: choice.faults).model(of: found, named: choice.model.model)
     return .object([
       "model": .string(model), "constants": .array(choice.model.constants.settings.map { .string($0) }),
       "token": .string(found),

@@ -18,7 +18,8 @@ extension AnySizeProof {
       if let token = error.token {
         let constants = chosen.values.map { "\($0.name)=\($0.value)" }
         lines.append(
-          "  replay: " + chosen.runner.replayCommand(constants, command.choice.compilation.companions, token))
+          "  replay: "
+            + chosen.runner.replayCommand(chosen.model, constants, command.choice.compilation.companions, token))
       }
       summary.obstacles.insert(contentsOf: lines, at: 0)
       report.notes.removeAll { $0.hasSuffix(error.message) }
@@ -121,6 +122,7 @@ extension AnySizeProof {
     }
 
     if system.hasCapacities { report.notes.append("networks and sets of values have unlimited capacity in this proof") }
+    if system.hasUnboundedIntegers { report.notes.append("Int is unbounded in this proof, so it never overflows") }
     if system.hasConstraint { report.notes.append("the proof ignores steps from states outside the state constraint") }
     return report
   }

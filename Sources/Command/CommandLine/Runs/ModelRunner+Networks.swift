@@ -1,5 +1,4 @@
 import DistCheckDriver
-import DistCheckReporting
 
 extension ModelRunner {
   func networkCapacity(in values: ConstantValues) throws(CommandError) -> Int? {
@@ -27,28 +26,9 @@ extension ModelRunner {
     return [[]] + UnboundedNetworks.capacities.dropFirst().map { [(UnboundedNetworks.constant, "\($0)")] }
   }
 
-  /// Runs a search, and repeats it with more room for as long as an `UnboundedNetwork` is full.
-  ///
-  /// - Parameters:
-  ///   - mayRepeat: False if the search cannot start again, for example because it has written files.
-  ///   - search: Gets `values`, followed by the capacity if that is not the library's.
-  /// - Returns: The last result, and the `-D` settings that a replay of it needs in addition to `values`.
-  func enlargingNetworks<Result>(
-    of model: Model, _ values: ConstantValues, mayRepeat: Bool = true, fault: (Result) -> Report.Fault?,
-    search: (ConstantValues) async throws -> Result
-  ) async throws -> (result: Result, settings: [String]) {
-    var result = try await search(values)
-    var settings: [String] = []
-    guard mayRepeat, fault(result) != nil, UnboundedNetworks.occur(in: file), try networkCapacity(in: values) == nil
-    else { return (result, settings) }
-
-    for (old, new) in zip(UnboundedNetworks.capacities, UnboundedNetworks.capacities.dropFirst()) {
-      guard let message = fault(result)?.message, UnboundedNetworks.isOverflow(message, at: old) else { break }
-      Terminal.inform(
-        "\(file.path): \(model.name): more than \(old) messages are in flight; starting again with room for \(new)")
-      result = try await search(values + [(UnboundedNetworks.constant, "\(new)")])
-      settings = ["\(UnboundedNetworks.constant)=\(new)"]
-    }
-    return (result, settings)
+  /// The capacities through which a search with these constants may enlarge an `UnboundedNetwork`.
+  func networkCapacities(for values: ConstantValues) -> [Int] {
+    let isChosen = values.contains { $0.name == UnboundedNetworks.constant }
+    return !isChosen && UnboundedNetworks.occur(in: file) ? UnboundedNetworks.capacities : []
   }
 }

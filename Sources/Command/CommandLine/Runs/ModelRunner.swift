@@ -78,23 +78,23 @@ struct ModelRunner: Sendable {
 
   /// Returns a program's cached models, or else the models that `list` reports. A list without failures is cached.
   static func models(of program: URL, list: () async throws -> [Event]) async rethrows -> [Model] {
-    if let models = CacheEntry.models(of: program) { return models }
+    if let models = CacheEntry.models(of: program) { return models.withResemblances }
     let models = try await list().compactMap { event -> Model? in
       if case .model(let model) = event { model } else { nil }
     }
     if isFlawless(models) { CacheEntry.keep(models, of: program) }
-    return models
+    return models.withResemblances
   }
 
   static func isFlawless(_ models: [Model]) -> Bool { !models.isEmpty && models.allSatisfy { $0.failure == nil } }
 
   /// The models with the given names. Without names, this returns all models, or only the first if constants are set.
   func choose(from all: [Model], named names: [String], setsConstants: Bool) throws -> [Model] {
-    for name in names where !all.contains(where: { $0.name == name }) {
+    for name in names where !all.contains(where: { $0.isSelected(by: name) }) {
       let others = all.map { "\"\($0.name)\"" }.joined(separator: ", ")
       throw CommandError(.usage, "\(file.path): there is no model named \"\(name)\"; the models are \(others)")
     }
-    if !names.isEmpty { return all.filter { names.contains($0.name) } }
+    if !names.isEmpty { return all.filter { names.contains(where: $0.isSelected) } }
     return setsConstants ? [all[0]] : all
   }
 
@@ -135,7 +135,8 @@ struct ModelRunner: Sendable {
 
   /// Sends a task to a program, shows its progress, and returns the events of its answer.
   ///
-  /// - Throws: `CommandError` if the program reports a failure, or does not finish.
+  /// - Throws: `CommandError` if the program reports a failure, or does not finish. `Attempt.Reason` if the program asks
+  ///   for another attempt.
   func ask(
     _ program: URL, _ task: Request.Task, about model: Model?, deadline: SpecificationProcess.Deadline? = nil,
     progress: @escaping (Event) -> String = { _ in "" }
@@ -149,7 +150,10 @@ struct ModelRunner: Sendable {
     }
     ProgressLine.clear()
 
-    for case .failed(let failure) in answer.events { throw await error(failure, program) }
+    for case .failed(let failure) in answer.events {
+      if let retry = failure.retry { throw Attempt.Reason(retry) }
+      throw await error(failure, program)
+    }
     switch answer.ending {
     case .done: return answer.events
     case .interrupted(during: .models), .interrupted(during: .start):
@@ -205,6 +209,7 @@ struct ModelRunner: Sendable {
     located.line = nil
     located = await symbolizer.locate(located, in: program, of: file)
     if located.line == nil { located = fault }
+    located.capacityOfFullNetwork = nil
     located.file = located.file.map { $0.hasPrefix("/") ? Symbolizer.shortened($0) : $0 }
     located.message += UnboundedNetworks.advice(after: fault.message, in: file)
     return located
@@ -222,12 +227,14 @@ struct ModelRunner: Sendable {
 
   // MARK: Text
 
-  /// - Parameter model: The model to pass as `--model` alongside `--from`. It is needed because a scenario's steps can
-  ///   be run in any model.
-  func replayCommand(_ constants: [String], _ companions: [String], _ token: String, model: String? = nil)
-    -> String
-  {
-    let beginning = start.map { ["--from": $0, "--model": model] as KeyValuePairs } ?? [:]
+  /// The command that replays a token in a model. The command names the model unless it would be the first to accept
+  /// the token anyway.
+  ///
+  /// - Parameter model: Nil if the token comes from no listed model.
+  func replayCommand(_ model: Model?, _ constants: [String], _ companions: [String], _ token: String) -> String {
+    // A scenario's steps can be run in any model.
+    let isNamed = start != nil || model?.needsNameInReplay(setsConstants: !constants.isEmpty) == true
+    let beginning: KeyValuePairs<String, String?> = ["--from": start, "--model": isNamed ? model?.selector : nil]
     // A value that begins with a dash has to be joined to its option.
     let options = beginning.compactMap { name, value in
       value.map { name + ($0.utf8.first == UInt8(ascii: "-") ? "=" : " ") + $0.shellWord }

@@ -26,30 +26,32 @@ struct ReductionAnalysis: Sendable {
     return line.flatMap { try? JSON(parsing: String(decoding: $0, as: UTF8.self))?.decoded(as: ReductionSummary.self) }
   }
 
-  /// The result of the race between the plain search and the analysis. It is either the plain search's report, which
-  /// says why the search was not reduced, or the analysis for a reduced search.
-  enum Outcome {
-    case plain(Report?)
-    case worthwhile(ReductionSummary)
-  }
-
   private enum Arrival {
-    case report(Report?)
+    case report(Report)
     case analysis(Result<ReductionSummary, CommandError>)
     case endOfGrace
     case endOfTime
   }
 
+  /// Runs a plain search alongside the analysis.
+  ///
+  /// - Returns: The plain search's report, which says why the search was not reduced.
+  /// - Throws: `Attempt.Reason.analysisFinished` if a reduced search should take over.
   func beside(
-    usesSymmetry: Bool, timeout: Duration?, _ search: @escaping @Sendable () async throws -> Report?
-  ) async throws -> Outcome {
+    usesSymmetry: Bool, timeout: Duration?, _ search: @escaping @Sendable () async throws -> Report
+  ) async throws -> Report {
+    let start = ContinuousClock.now
+    func retry(with summary: ReductionSummary) -> Attempt.Reason {
+      .analysisFinished(leavesOutSteps: summary.leavesOutSteps, after: .now - start)
+    }
+
     let plan = SearchPlan(RequestedFeatures(demanding: usesSymmetry ? [.symmetry, .deadFields] : [.deadFields]))
     func gains(_ summary: ReductionSummary) -> Bool {
       summary.leavesOutSteps || summary.leavesOutValues && plan.isOn(.deadFields)
     }
 
     var analysis: Result<ReductionSummary, CommandError>? = stored.flatMap { $0.isFinal ? .success($0) : nil }
-    if case .success(let summary)? = analysis, gains(summary) { return .worthwhile(summary) }
+    if case .success(let summary)? = analysis, gains(summary) { throw retry(with: summary) }
     return try await withThrowingTaskGroup(of: Arrival.self) { group in
       defer { group.cancelAll() }
       group.addTask { .report(try await search()) }
@@ -72,20 +74,19 @@ struct ReductionAnalysis: Sendable {
       var isOver = false
       while let arrival = try await group.next() {
         switch arrival {
-        case .report(nil): return .plain(nil)
-        case .report(let report?) where report.verdict == .violated: return .plain(report)
+        case .report(let report) where report.verdict == .violated: return report
         case .report(let report): found = report
         case .analysis(.success(let summary)) where gains(summary) && Interrupts.count == 0 && !isOver:
-          return .worthwhile(summary)
+          throw retry(with: summary)
         case .analysis(let result): analysis = result
         case .endOfGrace: isLate = true
         case .endOfTime: isOver = true
         }
         guard var report = found, analysis != nil || isOver || isLate && !report.mayGainByReduction else { continue }
         report.reductionNotes = Self.notes(on: analysis, plan)
-        return .plain(report)
+        return report
       }
-      return .plain(found)
+      throw CommandError.noReport
     }
   }
 

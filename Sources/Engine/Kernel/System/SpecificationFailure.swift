@@ -36,6 +36,11 @@ public struct EvaluationError: Error, Equatable {
   public var isEndless = false
   /// Set if distcheck itself ended the evaluation, so that the specification is not to blame.
   package var signal: Signal?
+  /// The capacity of the network that had no room for a message, if that is the error.
+  package var capacityOfFullNetwork: Int?
+
+  /// The template with which a network raises the error that it is full.
+  @inlinable package static var fullNetwork: StaticString { "a network of capacity % is full" }
 
   package init(message: String, frames: [UInt64], isTrap: Bool, isEndless: Bool = false) {
     self.message = message
@@ -143,7 +148,9 @@ extension EvaluationError {
     switch fault.kind {
     case CE_RAISED:
       var values = [fault.values.0, fault.values.1][...]
-      let pieces = String(cString: fault.message).split(separator: "%", omittingEmptySubsequences: false)
+      let template = String(cString: fault.message)
+      if template == Self.fullNetwork.description { capacityOfFullNetwork = Int(fault.values.0) }
+      let pieces = template.split(separator: "%", omittingEmptySubsequences: false)
       message = pieces.dropFirst().reduce(String(pieces[0])) { "\($0)\(values.popFirst() ?? 0)\($1)" }
     case CE_SIGNAL:
       let signal = Signal(Signal.Kind(rawValue: fault.signal)!, Int(fault.values.0), Int(fault.values.1))

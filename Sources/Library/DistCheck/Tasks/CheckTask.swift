@@ -56,8 +56,7 @@ struct CheckTask: ModelTask {
 
     var checker = checker(of: system)
     let plan = checker.plan
-    // Sending no report tells the command to fall back on the reductions that need static analysis.
-    if reducesCalls && !plan.isOn(.mergedCalls) { return }
+    if reducesCalls && !plan.isOn(.mergedCalls) { throw .retry(.cannotMergeCalls) }
 
     let markovFile = plan.isOn(.quantities) ? request.markovFile : nil
     try begin(&checker, sharesTime: markovFile != nil)

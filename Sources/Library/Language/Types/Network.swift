@@ -102,7 +102,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   @inlinable
   public mutating func send(_ message: Message) {
     let message = UnusedBytes.cleared(message)
-    let full: StaticString = "a network of capacity % is full"
+    let full: StaticString = EvaluationError.fullNetwork
     if Elements<capacity, Message>.canBeSplit && transport.isGrowing {
       return elements.add(message, isSet: true, full: full)
     }

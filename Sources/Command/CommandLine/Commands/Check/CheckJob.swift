@@ -54,8 +54,7 @@ struct CheckJob: Sendable {
   let solver: QuantitySolver
   let guardFilterUse: ShortcutUse
   let demandsTables: Bool
-  let reduces: Bool
-  let waitsForAnalysis: Bool
+  let firstReduction: Attempt.Reduction
   let measuresCoverage: Bool
   let isDistributed: Bool
   /// Whether to resume the checkpoint if it belongs to this search, as `--continue` asks.
@@ -90,8 +89,7 @@ struct CheckJob: Sendable {
     let allowsGuardFilter: Bool = SearchPlan(RequestedFeatures(search.options)).isOn(.guardFilter)
     guardFilterUse = allowsGuardFilter ? search.options.guardFilterUse : .never
     demandsTables = command.tables == .always || command.tableRows != nil
-    reduces = command.reduce
-    waitsForAnalysis = command.analyzeFirst
+    firstReduction = !command.reduce ? .none : command.analyzeFirst ? .analyzedFirst : .mergedCalls
     measuresCoverage = command.coverage.isSet
     isDistributed = command.distributed.isSet
     continues = command.continues

@@ -34,9 +34,14 @@ final class EarlyVerdicts: Sendable {
   /// The models as the unoptimised build lists them, or nil if it fails to.
   func models() async -> [ModelRunner.Model]? { await listing.stream.first { _ in true } }
 
-  /// Waits for the next search of a model. Returns nil if that search is left to the optimised build.
-  func nextFinding(about model: ModelRunner.Model) async -> Finding? {
-    await (isInFirstQueue(model) ? firstFindings : otherFindings).stream.first { _ in true }
+  /// Waits for the next search of a model, and passes on what the specification has printed during it.
+  func nextOutcome(about model: ModelRunner.Model) async -> Attempt.Outcome<Report> {
+    for await finding in (isInFirstQueue(model) ? firstFindings : otherFindings).stream {
+      Terminal.passOn(finding.printed)
+      return .report(finding.report)
+    }
+    // A queue ends at the first search that the unoptimised build does not finish.
+    return .retry(.needsOptimizedBuild)
   }
 
   private func isInFirstQueue(_ model: ModelRunner.Model) -> Bool {
@@ -84,8 +89,8 @@ final class EarlyVerdicts: Sendable {
   private func work(through queue: [Search], _ trial: Trial, _ findings: Channel<Finding>) async -> Bool {
     var left = queue[...]
     if let model = queue.first?.model, !runner.builds.isCached(Build(runner.kind, scope: runner.scope(of: model))) {
-      while let search = left.first, let finding = await attempt(search, trial, queued: left.count) {
-        findings.continuation.yield(finding)
+      while let search = left.first, case .report(let report) = await attempt(search, trial, queued: left.count) {
+        findings.continuation.yield((report, trial.takePrinted()))
         left.removeFirst()
       }
     }
@@ -99,12 +104,14 @@ final class EarlyVerdicts: Sendable {
     return left.isEmpty
   }
 
-  /// Returns nil if anything goes wrong, since the optimised build will then report the problem.
-  private func attempt(_ search: Search, _ trial: Trial, queued: Int) async -> Finding? {
+  private func attempt(_ search: Search, _ trial: Trial, queued: Int) async -> Attempt.Outcome<Report> {
     trial.expect(searches: queued)
-    guard let compiled = try? await runner.with(.unoptimized).configure(search.model, search.values, nil, manner),
-      let report = try? await ModelSearch(job: job, compiled: compiled, process: .trial(trial)).report()
-    else { return nil }
-    return (report, trial.takePrinted())
+    do {
+      let compiled = try await runner.with(.unoptimized).configure(search.model, search.values, nil, manner)
+      return try await ModelSearch(job: job, compiled: compiled, process: .trial(trial)).run(Attempt(build: .trial))
+    } catch {
+      // The optimised build will report the problem, if it has the problem too.
+      return .retry(.needsOptimizedBuild)
+    }
   }
 }

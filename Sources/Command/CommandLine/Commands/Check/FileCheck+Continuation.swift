@@ -38,9 +38,9 @@ extension FileCheck {
   /// further is reported as a failure.
   ///
   /// - Parameter generatedStates: The number of generated states in the checkpoint that was resumed, if any.
-  func finish(_ result: (Report, Comparisons.Entry?), _ search: PlannedRun, before generatedStates: Int?) {
-    let (report, comparison) = result
-    show(report, of: search, isChosen: true, awaiting: comparison)
+  func finish(_ result: Checked, _ search: PlannedRun, before generatedStates: Int?) {
+    let report = result.report
+    show(result, of: search, isChosen: true)
     guard report.verdict == .inconclusive else { return }
 
     let obstacle: String? =

@@ -27,10 +27,7 @@ extension FileCheck {
     _ process: RankProcess, _ sweeps: [[PlannedRun]], _ searches: [ModelSearch], generatedBefore: Int?
   ) async throws {
     if process.rank > 0 {
-      for var search in searches where !process.isOver {
-        search.process = .rank(process)
-        _ = try await search.run(Request.Check(), job.guardFilterUse)
-      }
+      for search in searches where !process.isOver { try await search.follow(as: process) }
       reporter.entry.skipOpenParts(.anotherRank)
     } else if job.continues, let search = sweeps.first?.first {
       try await reporter.attempt(search) {

@@ -27,8 +27,8 @@ extension FileCheck {
   private func recordFirstAnswer(
     among models: [ModelRunner.Model], _ kind: Build.Kind, _ ask: (CompiledModel) async throws -> RunEvent?
   ) async throws {
-    // The printed replay command names no model, so -D may be meant for any one of them and be invalid for the others.
-    let triesConstants = job.replayToken != nil && job.modelNames.isEmpty && !prepared.settings.isEmpty
+    // A token can belong to any model. The others may fail to load, or lack the constants that -D sets.
+    let triesAll = job.replayToken != nil && job.modelNames.isEmpty
     var firstError: CommandError?
 
     // A token in JSON does not say how far the search had enlarged its networks.
@@ -42,9 +42,9 @@ extension FileCheck {
           guard let answer = try await ask(runner.configure(model, combination + capacity, kind)) else { continue }
           reporter.record(answer)
           return reporter.entry.close(as: .checked)
-        } catch let error as CommandError where triesConstants && Interrupts.count == 0 {
+        } catch let error as CommandError where triesAll && Interrupts.count == 0 {
           // As elsewhere, -D applies to the first model unless the token turns out to belong to another.
-          if index == 0 { firstError = firstError ?? error }
+          if index == 0 || prepared.settings.isEmpty { firstError = firstError ?? error }
         }
       }
     }

@@ -7,55 +7,86 @@ import Foundation
 
 // Gets the report of one search, and shows it.
 extension FileCheck {
-  /// Checks a model with the given constants, in whichever build gets there first.
-  ///
-  /// - Parameter folder: The checkpoint that `--continue` has decided to resume.
-  /// - Returns: The report, and the comparison with an unoptimised build if that may still be running.
-  func check(_ model: ModelRunner.Model, _ values: ConstantValues, resuming folder: String? = nil) async throws
-    -> (Report, Comparisons.Entry?)
-  {
-    let result: (report: Report, comparison: Comparisons.Entry?)
-    if let (report, printed) = await prepared.early?.nextFinding(about: model) {
-      Terminal.passOn(printed)
-      result = (report, nil)
-    } else {
-      result = try await searchAndCompare(runner.configure(model, values), resuming: folder)
-    }
-    try validateNames(result.report, of: model)
-    return result
+  struct Checked {
+    var report: Report
+    /// The pending comparison with an unoptimised build, if its result may still invalidate the verdict.
+    var comparison: Comparisons.Entry?
+    /// The attempt that the report comes from.
+    var attempt: Attempt
   }
 
-  private func searchAndCompare(_ compiled: CompiledModel, resuming folder: String?) async throws
-    -> (Report, Comparisons.Entry?)
+  /// Checks a model with the given constants, in as many attempts as that takes.
+  ///
+  /// - Parameter folder: The checkpoint that `--continue` has decided to resume.
+  func check(_ model: ModelRunner.Model, _ values: ConstantValues, resuming folder: String? = nil) async throws
+    -> Checked
   {
-    func search(_ compiled: CompiledModel) async throws -> Report {
+    let plan = AttemptPlan(
+      hasTrial: prepared.early != nil, firstReduction: job.firstReduction,
+      networkCapacities: job.mayRepeatSearches ? runner.networkCapacities(for: values) : [])
+    // Attempts that differ only in their reduction run the same program, and share its comparison.
+    var compared: (program: URL, entry: Comparisons.Entry?)?
+
+    let (report, last) = try await plan.run("\(file.path): \(model.name)") { attempt -> Attempt.Outcome<Report> in
+      if attempt.build == .trial, let early = prepared.early { return await early.nextOutcome(about: model) }
+
+      let compiled = try await runner.configure(model, values + attempt.constants)
       let process: ModelSearch.Process = rankProcess.map { .rank($0) } ?? .foreground
-      return try await ModelSearch(job: job, compiled: compiled, process: process, resumedFolder: folder).report()
-    }
+      let search = ModelSearch(job: job, compiled: compiled, process: process, resumedFolder: folder)
+      if job.comparison == .allStates { return try await runInBothBuilds(attempt, search) }
 
-    if job.comparison == .firstStates && compiled.runner.kind != .unoptimized {
-      guard let comparison = comparisons.begin(compiled) else { return (try await search(compiled), nil) }
-      var report: Report
-      do {
-        report = try await comparison.during { try await search(compiled) }
-      } catch {
-        // A difference between the builds stops the search, possibly before it has started.
-        guard case .differs(let difference) = comparison.outcome else { throw error }
-        throw CommandError(.evaluationError, "\(compiled.title): \(difference)")
+      if job.comparison == .firstStates, runner.kind != .unoptimized, compared?.program != compiled.program {
+        compared = (compiled.program, comparisons.begin(compiled))
       }
-
-      // JSON output has only one object for each model, so wait for the comparison.
-      if job.writesJSON { await comparison.wait() }
-      guard case .differs(let difference) = comparison.outcome else { return (report, comparison) }
-      report.differ(difference)
-      return (report, nil)
+      guard let comparison = compared?.entry else { return try await search.run(attempt) }
+      let (outcome, differs) = try await run(attempt, search, during: comparison)
+      // The report already says how the builds differ.
+      if differs { compared = nil }
+      return outcome
     }
 
-    var report = try await search(compiled)
-    guard job.comparison == .allStates, report.verdict != .inconclusive else { return (report, nil) }
-    let unoptimized = try await search(compiled.built(.unoptimized))
-    if let difference = OptimizerCheck.difference(of: report, to: unoptimized) { report.differ(difference) }
-    return (report, nil)
+    try validateNames(report, of: model)
+    return Checked(report: report, comparison: compared?.entry, attempt: last)
+  }
+
+  /// Runs an attempt while the first states of its program are compared with those of an unoptimised build.
+  private func run(_ attempt: Attempt, _ search: ModelSearch, during comparison: Comparisons.Entry) async throws -> (
+    Attempt.Outcome<Report>, differs: Bool
+  ) {
+    func throwIfBuildsDiffer() throws(CommandError) {
+      guard case .differs(let difference) = comparison.outcome else { return }
+      throw CommandError(.evaluationError, "\(search.compiled.title): \(difference)")
+    }
+
+    let outcome: Attempt.Outcome<Report>
+    do { outcome = try await comparison.during { try await search.run(attempt) } } catch {
+      // A difference between the builds stops the search, possibly before it has started.
+      try throwIfBuildsDiffer()
+      throw error
+    }
+    guard var report = outcome.result else {
+      try throwIfBuildsDiffer()
+      return (outcome, false)
+    }
+
+    // JSON output has only one object for each model, so wait for the comparison.
+    if job.writesJSON { await comparison.wait() }
+    guard case .differs(let difference) = comparison.outcome else { return (outcome, false) }
+    report.differ(difference)
+    return (.report(report), true)
+  }
+
+  /// Runs an attempt, and then the whole search again in the unoptimised build, with the same capacities.
+  private func runInBothBuilds(_ attempt: Attempt, _ search: ModelSearch) async throws -> Attempt.Outcome<Report> {
+    let outcome = try await search.run(attempt)
+    guard var report = outcome.result, report.verdict != .inconclusive else { return outcome }
+
+    var other = search
+    other.compiled = try await search.compiled.built(.unoptimized)
+    let unoptimized = try await AttemptPlan(firstReduction: job.firstReduction).run(other.compiled.title, other.run)
+    guard let difference = OptimizerCheck.difference(of: report, to: unoptimized.result) else { return outcome }
+    report.differ(difference)
+    return .report(report)
   }
 
   private func validateNames(_ report: Report, of model: ModelRunner.Model) throws {
@@ -69,15 +100,8 @@ extension FileCheck {
   }
 
   /// Records the outcome of a search, and shows its report with the commands that replay or resume it.
-  ///
-  /// - Parameters:
-  ///   - comparison: The pending comparison with an unoptimised build, if its result may still invalidate the verdict.
-  ///   - settings: The `-D` settings of the search that are not on the command line.
-  func show(
-    _ found: Report, of search: PlannedRun, isChosen: Bool, awaiting comparison: Comparisons.Entry? = nil,
-    replayedWith settings: [String] = []
-  ) {
-    var report = runner.companions.resolved(found)
+  func show(_ checked: Checked, of search: PlannedRun, isChosen: Bool) {
+    var report = runner.companions.resolved(checked.report)
     if let reductions = report.facts.size?.suggestions {
       let commands = SuggestedCommands(job, path: file.path, model: search.model, values: search.values)
       report.facts.size?.suggestions = commands.completing(reductions)
@@ -100,16 +124,15 @@ extension FileCheck {
         ? "mpirun -n \(report.ranks.count) distcheck resume \(folder.shellPath) --distributed"
         : "distcheck resume \(folder.shellPath)"
     }
+    let settings = checked.attempt.settings
     context.replayCommand = (report.counterexample ?? report.scenario?.trace).map {
-      runner.replayCommand(
-        job.constants + settings, job.companions, $0.token, model: report.model)
+      runner.replayCommand(search.model, job.constants + settings, job.companions, $0.token)
     }
     context.replayPrefix = runner.replayCommand(
-      search.values.map { "\($0.name)=\($0.value)" } + settings, job.companions, "", model: report.model
-    )
+      search.model, search.values.map { "\($0.name)=\($0.value)" } + settings, job.companions, "")
 
     reporter.record(.checked(report, context), of: search)
-    comparison?.shown = (report, context)
+    checked.comparison?.shown = (report, context)
     if job.demandsTables { noteMissingTables(report) }
   }
 

@@ -153,10 +153,7 @@ struct FileCheck {
       showProgress(of: search, total: total)
 
       try await reporter.attempt(search) {
-        let ((report, comparison), settings) = try await runner.enlargingNetworks(
-          of: search.model, search.values, mayRepeat: job.mayRepeatSearches, fault: { $0.0.fault },
-          search: { try await check(search.model, $0) })
-        show(report, of: search, isChosen: job.choosesModels, awaiting: comparison, replayedWith: settings)
+        show(try await check(search.model, search.values), of: search, isChosen: job.choosesModels)
       }
     }
     if searches.count > 1 { reporter.record(.endedSweep) }

@@ -6,8 +6,8 @@ import DistCheckRuntime
 import Foundation
 import Synchronization
 
-/// The search of one model in one build, with the analyses that run alongside it. Every verdict of `distcheck check`
-/// comes from here, whichever build it uses.
+/// Runs the attempts on one model in one program, with the analyses that run alongside them. Every verdict of
+/// `distcheck check` comes from here, whichever build it uses.
 struct ModelSearch: Sendable {
   enum Process: Sendable {
     /// A new process, whose progress and output the user sees.
@@ -19,8 +19,8 @@ struct ModelSearch: Sendable {
   }
 
   let job: CheckJob
-  let compiled: CompiledModel
-  var process: Process
+  var compiled: CompiledModel
+  let process: Process
   /// The checkpoint that `--continue` has decided to resume.
   var resumedFolder: String?
 
@@ -34,12 +34,12 @@ struct ModelSearch: Sendable {
     return request
   }
 
-  func report() async throws -> Report {
-    let request = try await request()
-    let found =
-      try await job.reduces
-      ? reduced(request, job.guardFilterUse, waits: job.waitsForAnalysis) : run(request, job.guardFilterUse)
-    guard var report = found else { throw CommandError.noReport }
+  /// The attempt's build and capacity must be those of `compiled`.
+  func run(_ attempt: Attempt) async throws -> Attempt.Outcome<Report> {
+    var report: Report
+    do { report = try await search(with: attempt.reduction) } catch let reason as Attempt.Reason {
+      return .retry(reason)
+    }
 
     // The search kept the checkpoint until the quantities were computed. Remove it now.
     if let folder = job.checkpoint, report.markov != nil, report.verdict != .inconclusive,
@@ -48,9 +48,10 @@ struct ModelSearch: Sendable {
       try job.discardCheckpoint(in: folder)
     }
 
+    let reason = Attempt.Reason(report.fault)
     if let fault = report.fault { report.fault = await compiled.runner.locate(fault, in: compiled.program) }
     report.allocations = await compiled.runner.locate(report.allocations, in: compiled.program)
-    return report
+    return Attempt.Outcome(report, unless: reason)
   }
 
   private func guardFilterAnalysis(_ use: ShortcutUse) -> GuardFilterAnalysis? {
@@ -67,11 +68,53 @@ struct ModelSearch: Sendable {
     return request
   }
 
-  /// - Returns: Nil if the program gave no report.
-  func run(_ request: Request.Check, _ use: ShortcutUse) async throws -> Report? {
-    let request = try await withGuardFilter(request, use)
-    let analysis = guardFilterAnalysis(use)
-    func search() async throws -> Report? {
+  /// Takes part in a distributed search as one of the ranks that have no report.
+  func follow(as rank: RankProcess) async throws {
+    _ = try await besideGuardFilter(Request.Check(), job.guardFilterUse) { _, analysis in
+      try await nextReport(of: rank, analysis)
+    }
+  }
+
+  /// - Throws: `Attempt.Reason` if the search ends without a report, and should start again.
+  private func search(with reduction: Attempt.Reduction) async throws -> Report {
+    var request = try await request()
+    let analysis = ReductionAnalysis(of: compiled)
+    switch reduction {
+    case .none:
+      return try await report(on: request, job.guardFilterUse)
+
+    case .mergedCalls:
+      request.options.mergesCalls = true
+      request.options.coversStates = true
+      return try await report(on: request, .never)
+
+    case .whileAnalyzing:
+      request.reductionFile = analysis.path
+      request.reducesOnlyForGain = true
+      return try await analysis.beside(
+        usesSymmetry: request.usesSymmetry || compiled.model.isSymmetric,
+        timeout: request.timeoutMilliseconds.map { .milliseconds($0) }
+      ) { [request] in
+        try await report(on: request, job.guardFilterUse)
+      }
+
+    case .analyzed(let leavesOutSteps, let time):
+      request.reductionFile = analysis.path
+      request.reducesOnlyForGain = true
+      request.reductionCode = try await compiled.code()
+      request.timeoutMilliseconds = request.timeoutMilliseconds.map { max(1, $0 - Int(time / .milliseconds(1))) }
+      return try await report(on: request, leavesOutSteps ? .never : job.guardFilterUse)
+
+    case .analyzedFirst:
+      request.reductionFile = analysis.path
+      request.reducesOnlyForGain = false
+      request.reductionCode = try await compiled.code()
+      return try await report(on: request, .never)
+    }
+  }
+
+  private func report(on request: Request.Check, _ use: ShortcutUse) async throws -> Report {
+    let report = try await besideGuardFilter(request, use) { request, analysis in
       switch process {
       case .foreground:
         return try await job.solver.report(on: request) { request in
@@ -83,55 +126,26 @@ struct ModelSearch: Sendable {
       case .trial(let trial):
         return try await job.solver.report(on: request) { try await trial.report(on: $0, of: compiled) }
       case .rank(let rank):
-        // A distributed search never uses the transition cache, so start building the guard filter.
-        analysis?.postpone(false)
-        return try await rank.nextReport(progress: progress(analysis)).map(job.solver.withoutQuantities)
+        return try await nextReport(of: rank, analysis)
       }
     }
-    guard let analysis else { return try await search() }
-    return try await analysis.during(threads: request.options.threads, search)
+    guard let report else { throw CommandError.noReport }
+    return report
   }
 
-  /// - Parameter waits: Whether to always reduce the search, however long the analysis takes.
-  private func reduced(_ given: Request.Check, _ use: ShortcutUse, waits: Bool) async throws -> Report? {
-    if !waits, let report = try await withReducedCalls(given) { return report }
-
-    let analysis = ReductionAnalysis(of: compiled)
-    var use = waits ? .never : use
-    var request = given
-    request.reductionFile = analysis.path
-    request.reducesOnlyForGain = !waits
-
-    if !waits {
-      let start = ContinuousClock.now
-      let outcome = try await analysis.beside(
-        usesSymmetry: request.usesSymmetry || compiled.model.isSymmetric,
-        timeout: given.timeoutMilliseconds.map { .milliseconds($0) }
-      ) { [request, use] in
-        try await run(request, use)
-      }
-      switch outcome {
-      case .plain(let report): return report
-      case .worthwhile(let summary): if summary.leavesOutSteps { use = .never }
-      }
-      request.timeoutMilliseconds = given.timeoutMilliseconds.map {
-        max(1, $0 - Int((.now - start) / .milliseconds(1)))
-      }
-    }
-
-    request.reductionCode = try await compiled.code()
-    return try await run(request, use)
+  private func nextReport(of rank: RankProcess, _ analysis: GuardFilterAnalysis?) async throws -> Report? {
+    // A distributed search never uses the transition cache, so start building the guard filter.
+    analysis?.postpone(false)
+    return try await rank.nextReport(progress: progress(analysis)).map(job.solver.withoutQuantities)
   }
 
-  /// Runs a search that merges the steps of remote calls, and skips states that an earlier state subsumes (see
-  /// `Covering`). Neither reduction needs a static analysis.
-  ///
-  /// - Returns: Nil if the model has no calls, or if its search plan rules out merging them.
-  private func withReducedCalls(_ given: Request.Check) async throws -> Report? {
-    var request = given
-    request.options.mergesCalls = true
-    request.options.coversStates = true
-    return try await run(request, .never)
+  private func besideGuardFilter(
+    _ given: Request.Check, _ use: ShortcutUse,
+    _ search: (Request.Check, GuardFilterAnalysis?) async throws -> Report?
+  ) async throws -> Report? {
+    let request = try await withGuardFilter(given, use)
+    guard let analysis = guardFilterAnalysis(use) else { return try await search(request, nil) }
+    return try await analysis.during(threads: request.options.threads) { try await search(request, analysis) }
   }
 
   /// Describes how evenly the states are spread, for example `, 8 ranks with 12.4 to 12.6 % each`.

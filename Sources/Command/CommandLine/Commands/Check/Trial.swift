@@ -34,17 +34,20 @@ final class Trial: Sendable {
     return answer.events
   }
 
-  /// - Returns: Nil if the search has to be repeated in the optimised build, for example after a timeout or an
+  /// - Throws: `Attempt.Reason.needsOptimizedBuild` if the search has to be repeated, for example after a timeout or an
   ///   evaluation error.
-  func report(on request: Request.Check, of compiled: CompiledModel) async throws -> Report? {
+  func report(on request: Request.Check, of compiled: CompiledModel) async throws -> Report {
     let answer = await answer(of: compiled.program, to: .check(compiled.subject, request), title: compiled.title)
     printed.withLock { $0 = $0 ?? answer?.printed }
-    guard let report = answer?.events.report else { throw CancellationError() }
+    guard let report = answer?.events.report else { throw Attempt.Reason.needsOptimizedBuild }
     guard request.schedules == nil else { return report }
 
     let isStopped = [.timeout, .interrupt].contains(report.markov?.stopReason ?? report.stopReason)
     let isAtBound = report.stopReason?.isExtentBound == true
-    return report.fault == nil && !isStopped && (report.verdict != .inconclusive || isAtBound) ? report : nil
+    guard report.fault == nil, !isStopped, report.verdict != .inconclusive || isAtBound else {
+      throw Attempt.Reason.needsOptimizedBuild
+    }
+    return report
   }
 
   private func answer(of program: URL, to task: Request.Task, title: String = "") async -> SpecificationProcess.Answer?

@@ -26,9 +26,11 @@ struct FileSimulation {
         continue
       }
       try await reporter.attempt(run) {
-        let (report, settings) = try await runner.enlargingNetworks(
-          of: run.model, values, fault: { $0.fault }, search: { try await simulate(runner.configure(run.model, $0)) })
-        show(report, of: run, replayedWith: settings)
+        let attempts = AttemptPlan(networkCapacities: runner.networkCapacities(for: values))
+        let (report, last) = try await attempts.run("\(runner.file.path): \(run.model.name)") { attempt in
+          try await simulate(runner.configure(run.model, values + attempt.constants))
+        }
+        show(report, of: run, replayedWith: last.settings)
       }
     }
   }
@@ -50,7 +52,7 @@ struct FileSimulation {
     return runs
   }
 
-  private func simulate(_ compiled: CompiledModel) async throws -> SimulationReport {
+  private func simulate(_ compiled: CompiledModel) async throws -> Attempt.Outcome<SimulationReport> {
     let strategy: Request.Simulation.Strategy =
       switch options.strategy {
       case .swarm: .swarm
@@ -68,10 +70,11 @@ struct FileSimulation {
     let events = try await compiled.ask(
       .simulate(compiled.subject, request), deadline: limit?.deadline, progress: Self.progress())
     guard case .simulationReport(var report)? = events.last else { throw CommandError.noReport }
+    let reason = Attempt.Reason(report.fault)
     if let fault = report.fault {
       report.fault = await runner.locate(fault, in: compiled.program)
     }
-    return report
+    return Attempt.Outcome(report, unless: reason)
   }
 
   private static func progress() -> (Event) -> String {
@@ -95,7 +98,7 @@ struct FileSimulation {
       values: run.values, isChosen: !options.models.names.isEmpty || !options.constants.settings.isEmpty)
     context.replayCommand = report.counterexample.map {
       runner.replayCommand(
-        options.constants.settings + settings, options.compilation.companions, $0.token, model: report.model)
+        run.model, options.constants.settings + settings, options.compilation.companions, $0.token)
     }
     reporter.record(.simulated(report, context), of: run)
   }

@@ -232,6 +232,6 @@ struct FileVerification {
     guard let token = report.trace?.token, token.utf8.count <= 20_000 else { return nil }
     let constants = report.constants.map { "\($0.key)=\($0.value.string ?? $0.value.description)" }
     guard report.beginsAsSpecified, constants.allSatisfy({ !$0.contains("[") && !$0.contains("{") }) else { return nil }
-    return runner.replayCommand(constants, options.compilation.companions, token)
+    return runner.replayCommand(nil, constants, options.compilation.companions, token)
   }
 }
