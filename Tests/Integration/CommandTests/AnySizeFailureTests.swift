@@ -56,14 +56,15 @@ import Testing
     }
     """#
 
-  private func run(_ arguments: String) async throws -> Outcome {
+  /// Runs the command on a file that also has the specifications of two other suites, to save compilations.
+  static func run(_ arguments: String) async throws -> Outcome {
     let workspace = try Workspace()
-    try workspace.write("pings.swift", Self.source)
+    try workspace.write("pings.swift", [source, ProofTrapTests.source, ReplayTests.lookalikes].joined(separator: "\n"))
     return try await workspace.shell(#""$distcheck" \#(arguments)"#)
   }
 
   private func prove(_ options: String) async throws -> Outcome {
-    try await run("prove pings.swift --any-size --no-inference \(options)")
+    try await Self.run("prove pings.swift --any-size --no-inference \(options)")
   }
 
   @Test func anUnboundedModelIsSearchedWithinAnotherConstraint() async throws {
@@ -71,7 +72,7 @@ import Testing
     #expect(outcome.code == 12 && outcome.output.contains("40 steps"), "\(outcome)")
 
     let command = try #require(outcome.output.firstMatch(of: /replay: distcheck (.*)/))
-    let replay = try await run(String(command.1))
+    let replay = try await Self.run(String(command.1))
     #expect(replay.output.contains("violates \"safe\""), "\(replay)")
   }
 
@@ -89,7 +90,7 @@ import Testing
 
     let command = try #require(
       outcome.output.firstMatch(of: /"two or many"\n.*fix it first.*\n +replay: distcheck (.*)/))
-    let replay = try await run(String(command.1))
+    let replay = try await Self.run(String(command.1))
     #expect(replay.output.contains("has no entry at index 0"), "\(replay)")
   }
 

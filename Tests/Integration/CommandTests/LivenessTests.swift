@@ -61,7 +61,7 @@ import Testing
         lasso + """
               this behaviour would be excluded by strong fairness of each Grant, here Grant(0)
               caution: fairness that the real system does not guarantee can hide a real bug
-              replay: distcheck lock.swift --replay TOKEN
+              replay: distcheck lock.swift --model overtaken --replay TOKEN
 
           """))
     let replayed = try await Library.run(.lock, "--replay", try #require(outcome.token))
@@ -81,7 +81,7 @@ import Testing
               weak fairness of Ask
               weak fairness of Grant
             caution: fairness that the real system does not guarantee can hide a real bug
-            replay: distcheck lock.swift --replay TOKEN
+            replay: distcheck lock.swift --model idle --replay TOKEN
 
         """))
     let replayed = try await Library.run(.lock, "--replay", try #require(outcome.token))

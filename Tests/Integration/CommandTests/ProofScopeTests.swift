@@ -161,6 +161,11 @@ import Testing
     #expect(chosen["proved"] == true && chosen["excludesFailingSteps"] == false)
   }
 
+  @Test func aProofForAllSizesSaysThatIntIsUnbounded() async throws {
+    let outcome = try await prove(variant: 10, "--any-size", "--property", "at most three")
+    #expect(outcome.code == 0 && outcome.output.contains("\n    Int is unbounded in this proof"), "\(outcome)")
+  }
+
   // MARK: Logs
 
   @Test func theIndicesOfAFullLogIncludeTheLast() async throws {

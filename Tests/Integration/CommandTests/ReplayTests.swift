@@ -4,6 +4,57 @@ import Testing
 
 /// `--replay` shows a counterexample again, and refuses tokens that belong to another model.
 @Suite(.timed) struct ReplayTests {
+  /// Models that accept each other's tokens. They are a part of the file of `AnySizeFailureTests`.
+  static let lookalikes = """
+    struct Lamps: Specification {
+      var limit = 2
+      struct State: Variables { var broken = 0 }
+      var assumptions: Assumptions { Assume("there are lamps") { limit > 0 } }
+      var actions: Actions<State> { Action("Blow", fault: .crash) { s in s.broken < 3 } then: { s in s.broken += 1 } }
+      var properties: Properties<State> {
+        Always("light") { s in s.broken < limit }
+        Always("counted") { s in s.broken >= 0 }
+      }
+      func mayStop(_ s: State) -> Bool { true }
+      static var models: Models {
+        Model("no lamps", Lamps(limit: 0))
+        Model("one crash", Lamps()).faults([.crash: 1])
+        Model("counted", Lamps()).checking("counted")
+        Model("two crashes", Lamps()).faults([.crash: 2])
+        Model("other limit", Lamps(limit: 3))
+      }
+    }
+    struct Bulbs: Specification {
+      var limit = 2
+      typealias State = Lamps.State
+      var actions: Actions<State> { Lamps(limit: limit).actions }
+      var properties: Properties<State> { Always("bright") { s in s.broken < limit } }
+      func mayStop(_ s: State) -> Bool { true }
+      static var models: Models { Model("counted", Bulbs()) }
+    }
+    """
+
+  @Test(arguments: [
+    ("--model 'two crashes'", "two crashes", "light"), ("--model Bulbs.counted", "counted", "bright"),
+    ("--model 'other limit' -D limit=2", "other limit", "light"), ("--model 'other limit'", "other limit", "light"),
+  ])
+  func thePrintedCommandRunsInTheViolatedModel(options: String, model: String, property: String) async throws {
+    for command in ["check", "simulate --walks 50 --seed 1"] {
+      let found = try await AnySizeFailureTests.run("\(command) pings.swift \(options)")
+      let arguments = try #require(found.output.firstMatch(of: /replay: distcheck (.*)/), "\(found)").output.1
+      let replayed = try await AnySizeFailureTests.run(String(arguments))
+      #expect(replayed.code == 0 && replayed.output.hasPrefix("pings.swift\n  \(model)\n"), "\(replayed)")
+      #expect(replayed.output.contains("violates \"\(property)\""), "\(replayed)")
+    }
+  }
+
+  /// The first `Lamps` model cannot be loaded, and the second is the first to accept the token.
+  @Test func aTokenWithoutAModelRunsInTheFirstThatAcceptsIt() async throws {
+    let found = try await AnySizeFailureTests.run("pings.swift --model 'two crashes'")
+    let replayed = try await AnySizeFailureTests.run("pings.swift --replay \(try #require(found.token))")
+    #expect(replayed.code == 0 && replayed.output.hasPrefix("pings.swift\n  one crash\n"), "\(replayed)")
+  }
+
   @Test func roundTrip() async throws {
     let found = try await Library.run(.values, "--full")
     let token = try #require(found.token)
@@ -64,15 +115,18 @@ import Testing
     #expect(refused.code == 64)
   }
 
-  /// The printed replay command has no `--model`. It must still select "step", and not the first model, whose constants
-  /// differ when `reach=4`.
+  /// A command without `--model` must still select "step", and not the first model, whose constants differ when
+  /// `reach=4`.
   @Test func printedCommandOfALaterModel() async throws {
     let found = try await Library.run(.verdicts, "--model", "step", "-D", "reach=4")
     let command = try #require(found.output.firstMatch(of: /replay: distcheck (.*)/)).output.1
-    let replayed = try await Library.workspace.shell("exec \"$distcheck\" \(command)")
-    #expect(replayed.code == 0)
-    #expect(replayed.errors.isEmpty)
-    #expect(replayed.output.contains("    violates \"steady\"\n"))
+    #expect(command.contains(" --model step "))
+    for command in [command, command.replacing(" --model step ", with: " ")] {
+      let replayed = try await Library.workspace.shell("exec \"$distcheck\" \(command)")
+      #expect(replayed.code == 0)
+      #expect(replayed.errors.isEmpty)
+      #expect(replayed.output.contains("    violates \"steady\"\n"))
+    }
   }
 
   @Test func unknownConstant() async throws {
