@@ -85,7 +85,7 @@ import Testing
     #expect(result.fault?.trace?.steps.count == 64)
   }
 
-  @Test(.fullSize) func aSymmetricModelHoldsAndSaysThatItWasSampled() throws {
+  @Test(.needs(.fullSize)) func aSymmetricModelHoldsAndSaysThatItWasSampled() throws {
     let result = try search(Failover<Bool>())
 
     #expect(result.holds)
@@ -93,16 +93,16 @@ import Testing
     #expect(result.facts.isSymmetrySampled)
   }
 
-  @Test(.fullSize) func aPropertyIsTestedAfterARareStep() throws {
+  @Test(.needs(.fullSize)) func aPropertyIsTestedAfterARareStep() throws {
     expectAsymmetry(try search(Failover<Bool>(mistake: .property)), in: "property \"not the last\"")
   }
 
-  @Test(.fullSize) func aLossySearchSamplesToo() throws {
+  @Test(.needs(.fullSize)) func aLossySearchSamplesToo() throws {
     let result = try search(Failover<Bool>(mistake: .firstOther)) { $0.lossy = .hashCompaction(bits: 60) }
     expectAsymmetry(result, in: "action Failover")
   }
 
-  @Test(.fullSize, arguments: [ShortcutUse.never, .always]) func aRareMessageIsFound(cache: ShortcutUse) throws {
+  @Test(.needs(.fullSize), arguments: [ShortcutUse.never, .always]) func aRareMessageIsFound(cache: ShortcutUse) throws {
     let result = try search(Failover(mistake: .firstOther, note: "a", isMessage: true)) { $0.tables.use = cache }
 
     expectAsymmetry(result, in: "action Receive")
@@ -132,7 +132,7 @@ import Testing
     #expect(result.fault?.fault.message.hasPrefix("it is not deterministic") == true)
   }
 
-  /// The cache cannot see what a closure captures, so it repeats the result that it has learned first.
+  /// The step reads the memory of the network directly, which the cache cannot see.
   @Test func theStepCacheIsComparedOnARareStep() throws {
     struct State {
       var isDone = false
@@ -162,7 +162,7 @@ import Testing
 
   /// A plain list of all firings says what each reservoir has to hold.
   @Test(arguments: 0..<Scale.size(small: 2, ci: 12)) func theSampleDoesNotDependOnTheOrderOfOffers(seed: Int) throws {
-    var generator = SplitMix64(seed: UInt64(seed))
+    var generator = SplitMix64(seed: seed)
     let system = try Machine(Holder(field: 0)) { Action("pick", for: Bounded<0, 4>.self) { _, _ in } }.lowered()
     let counts = [1, 2, 3, StepSample.firingsPerInstance - 1, 200]
     let firings = counts.enumerated().flatMap { ordinal, count in
@@ -176,7 +176,9 @@ import Testing
     }
 
     func smallest(_ count: Int, ordinal: Int? = nil) -> [UInt64] {
-      Array(firings.filter { $0.ordinal == ordinal ?? $0.ordinal }.map { hash($0.state) }.sorted().prefix(count))
+      let own = firings.filter { ordinal == nil || $0.ordinal == ordinal }
+      let hashes: [UInt64] = own.map { hash($0.state) }
+      return Array(hashes.sorted().prefix(count))
     }
     let expected = smallest(64) + counts.indices.flatMap { smallest(12, ordinal: $0) }
     #expect(sample.endLevel().map(\.firing.hash).sorted() == expected.sorted())

@@ -175,7 +175,6 @@ import Testing
       state.load(fromByteOffset: site.bytes.lowerBound + site.list.countOffset, as: UInt16.self) < 2
         ? ask(state, buffer, first, limit) : -1
     }
-    system.actions[0].visited = nil
 
     var options = SearchOptions(threads: 1)
     options.tables = TableThresholds(rows: .max)
