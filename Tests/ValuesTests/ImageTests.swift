@@ -112,8 +112,11 @@ import Testing
 
   enum Carrier: ValueMessage { case anything(Any) }
 
-  @Test func aNetworkRefusesValuesThatCannotBeZero() {
-    #expect(refusal(Network<2, Carrier>.self).contains("contains an existential"))
+  @Test func aNetworkHoldsValuesThatCannotBeZero() {
+    var network = Network<2, Carrier>(.unordered)
+    #expect(rebuilt([network]).first?.isEmpty == true)
+    network.send(.anything("text"))
+    #expect(rebuilt(network).map { "\($0)" } == [#"anything("text")"#])
   }
 
   @Test func aCollisionIsNeverTakenForEquality() {

@@ -16,8 +16,8 @@ import Testing
   @Test(
     arguments: [
       // These test zero-sized values, to which the Swift 6.3 optimiser gives undefined addresses; large enums that
-      // change their case in place; and slots beyond the end of a list.
-      (["without-information.swift", "left-over.swift", "truncation.swift"], 5 + 3 + 2),
+      // change their case in place; and slots beyond the end of a list, with and without references.
+      (["without-information.swift", "left-over.swift", "truncation.swift", "containers.swift"], 5 + 3 + 2 + 6),
       // These specifications crash the Swift 6.3 optimiser, unless it is told not to split arguments.
       (["maps.swift"], 28),
       // The Swift 6.3 optimiser loses writes to inline arrays, which changes the state counts.

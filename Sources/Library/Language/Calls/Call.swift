@@ -133,5 +133,5 @@ func noRequest<Request>() -> Request {
   if MemoryLayout<Request>.size > 0 {
     specificationFailure("the call has no request; add a closure that returns one: { s, me in … }")
   }
-  return Elements<1, Request>.zero
+  return Filler<Request>.value
 }

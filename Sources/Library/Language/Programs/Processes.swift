@@ -200,7 +200,7 @@ struct ProcessHeader: BitwiseCopyable {
 extension Processes: LayoutDescribing {
   /// The layout without the program counters, which are added later, when the role is translated to actions.
   public static func layout() throws(LayoutError) -> Layout {
-    guard case .record(let fields) = try Layout.ofElement(Locals.self, hasUnusedSlots: false).kind else {
+    guard case .record(let fields) = try Layout.ofElement(Locals.self).kind else {
       throw LayoutError("the locals of a process must be a struct, but \(Locals.self) is not one")
     }
     let entry = Layout(

@@ -109,7 +109,7 @@ struct ChosenParameter {
   fileprivate var flaw: String? {
     do {
       _ = try ImageCodec.validated(type)
-      _ = try Layout.ofElement(type, hasUnusedSlots: false)
+      _ = try Layout.ofElement(type)
       return nil
     } catch { return "a parameter cannot have the type \(type): \(error)" }
   }

@@ -3,8 +3,8 @@ import DistCheckKernel
 /// A list with a fixed capacity and inline storage. Logs, queues, bags and networks are built on it.
 ///
 /// Elements have canonical bytes (``Blanks``): callers clear an element before they store it or search for it. Slots
-/// beyond the count are zero, so that equal lists have equal bytes. Exceeding the capacity is an evaluation error.
-/// Insertion and removal move the later elements, and take O(capacity) time.
+/// beyond the count hold a ``Filler``, so that equal lists have equal bytes. Exceeding the capacity is an evaluation
+/// error. Insertion and removal move the later elements, and take O(capacity) time.
 ///
 /// Elements are written through pointers. Otherwise, Swift 6.3 can read a stale copy of the whole array, from before an
 /// element was stored.
@@ -16,20 +16,9 @@ struct Elements<let capacity: Int, Element> {
 
   @inlinable
   init() {
-    storage = InlineArray(repeating: Self.zero)
+    storage = InlineArray(repeating: Filler<Element>.value)
     size = 0
     UnusedBytes.learn(Element.self)
-  }
-
-  /// The value whose bytes are all zero, which fills the unused slots. If it has references, it can only be copied
-  /// and destroyed.
-  @inlinable
-  static var zero: Element {
-    withUnsafeTemporaryAllocation(of: Element.self, capacity: 1) { buffer in
-      let bytes = UnsafeMutableRawPointer(buffer.baseAddress!)
-      bytes.initializeMemory(as: UInt8.self, repeating: 0, count: MemoryLayout<Element>.stride)
-      return bytes.load(as: Element.self)
-    }
   }
 
   @inlinable
@@ -84,7 +73,7 @@ struct Elements<let capacity: Int, Element> {
         slots[slot] = slots[slot &+ 1]
         slot &+= 1
       }
-      slots[last] = Self.zero
+      slots[last] = Filler<Element>.value
     }
     count = last
   }
@@ -104,7 +93,7 @@ struct Elements<let capacity: Int, Element> {
     withSlots { slots in
       var slot = newCount
       while slot < end {
-        slots[slot] = Self.zero
+        slots[slot] = Filler<Element>.value
         slot &+= 1
       }
     }

@@ -22,8 +22,9 @@ public struct Table<Key: Finite, let room: Int, Value> {
       specificationFailure(
         "the key type has % values, too many for Key.Map; write Map<Key, %, Value>", Key.count, Key.count)
     }
-    first = InlineArray { $0 < Key.count ? value(Key(uncheckedOrdinal: $0)) : Elements<1, Value>.zero }
-    last = room < Key.count ? value(Key(uncheckedOrdinal: room)) : Elements<1, Value>.zero
+    // Swift looks only at the first slot to tell a table from `nil`, so the spare slots of a pointer type can be zero.
+    first = InlineArray { $0 < Key.count ? value(Key(uncheckedOrdinal: $0)) : Filler<Value>.value }
+    last = room < Key.count ? value(Key(uncheckedOrdinal: room)) : Filler<Value>.value
   }
 
   @inlinable

@@ -133,6 +133,8 @@ enum UnusedBytes {
       // state, its type would have been rejected before the search.
       specificationFailure("the elements of a container must have a finite type")
     }
+    // Only an ignored or a constant field lets a type with a pointer get this far.
+    if !FillerBytes.acceptsZeros(type) { specificationFailure("the elements of a container must have a finite type") }
     let unusedBytes = Blanks(layout)
     let flags: UInt32 = unusedBytes.isEmpty ? 0 : unusedBytes.isPadded ? 3 : 1
     ce_add_type(unsafeBitCast(type, to: UnsafeRawPointer.self), unusedBytes.isEmpty ? nil : unusedBytes.address, flags)

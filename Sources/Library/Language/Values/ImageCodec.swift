@@ -27,7 +27,7 @@ package struct ImageCodec {
     let hasNumber: Bool
     var slot: Slot?
 
-    /// Whether the field's slot holds an element. Unused slots are zero, both in the Swift value and in its encoding.
+    /// Whether the field's slot holds an element.
     @inline(__always)
     func isUsed(in bytes: UnsafeRawPointer) -> Bool {
       guard let slot else { return true }
@@ -41,6 +41,7 @@ package struct ImageCodec {
     let stride: Int
     let witnesses: ValueWitnesses
     let sites: UnsafeBufferPointer<Site>
+    let unusedSlots: UnusedSlots
     /// Nil if the type has no padding and no unused payload bytes.
     let unusedBytes: Blanks?
     /// The sites that belong to imported types, each with a name such as `Machine.peers`.
@@ -114,7 +115,8 @@ package struct ImageCodec {
     let unusedBytes = Blanks(layout)
     let made = Table(
       type: type, size: layout.size, stride: layout.stride, witnesses: ValueWitnesses(of: type),
-      sites: .init(lasting: sites), unusedBytes: unusedBytes.isEmpty ? nil : unusedBytes,
+      sites: .init(lasting: sites), unusedSlots: UnusedSlots(layout),
+      unusedBytes: unusedBytes.isEmpty ? nil : unusedBytes,
       importedFields: .init(lasting: importedFields))
     table = UnsafePointer(UnsafeMutablePointer.copying([made]))
   }
@@ -159,14 +161,17 @@ package struct ImageCodec {
     withValue(of: image, .current, body)
   }
 
-  /// Calls the body with each pooled field that is in use, and zeroes the unused slots of containers.
+  /// Calls the body with each pooled field that is in use, and resets the unused slots of containers.
+  ///
+  /// - Parameter isImage: Whether the bytes are being turned into an image, and not into a Swift value.
   @inline(__always)
-  private func forEachUsedSite(in bytes: UnsafeMutableRawPointer, _ body: (Site) -> Void) {
+  private func forEachUsedSite(in bytes: UnsafeMutableRawPointer, isImage: Bool, _ body: (Site) -> Void) {
+    table.pointee.unusedSlots.resetSpareSlots(in: bytes, isImage: isImage)
     let sites = table.pointee.sites
     var index = 0
     while index < sites.count {
       if let slot = sites[index].slot, !sites[index].isUsed(in: bytes) {
-        memset(bytes + slot.rest.lowerBound, 0, slot.rest.count)
+        table.pointee.unusedSlots.reset(slot.rest, in: bytes, isImage: isImage)
         index = slot.nextSite
       } else {
         body(sites[index])
@@ -177,7 +182,7 @@ package struct ImageCodec {
 
   private func borrow(_ image: UnsafeRawPointer, into value: UnsafeMutableRawPointer, _ cache: ValueCache) {
     value.copyMemory(from: image, byteCount: size)
-    forEachUsedSite(in: value) { site in
+    forEachUsedSite(in: value, isImage: false) { site in
       let field = value + site.offset
       let cached = cache.value(site.hasNumber ? field.load(as: UInt64.self) : 0, site.coder, at: site.offset, in: self)
       // The constant sizes of a collection and of a string need no call.
@@ -225,7 +230,7 @@ package struct ImageCodec {
     of value: UnsafeRawPointer, in copy: UnsafeMutableRawPointer, _ cache: ValueCache,
     origin: (value: UnsafeRawPointer, image: UnsafeRawPointer)?
   ) {
-    forEachUsedSite(in: copy) { site in
+    forEachUsedSite(in: copy, isImage: true) { site in
       let field = value + site.offset
       let number: UInt64
       if let origin, site.hasNumber, site.isUsed(in: origin.value),

@@ -200,7 +200,7 @@ extension Layout {
   }
 
   /// The layout of a type whose values the library's own code handles: the elements of a container, or locals.
-  static func ofElement(_ type: Any.Type, hasUnusedSlots: Bool = true) throws(LayoutError) -> Layout {
+  static func ofElement(_ type: Any.Type) throws(LayoutError) -> Layout {
     let layout = try Layout.of(type)
     guard layout.hasPooledValues else { return layout }
 
@@ -208,26 +208,7 @@ extension Layout {
     if ValueWitnesses(of: type).isTrivial {
       throw LayoutError("\(type) has ignored or constant fields, so it cannot be used here; keep it in an Array")
     }
-    if hasUnusedSlots && !isValidWhenZero(type) {
-      throw LayoutError(
-        "\(type) contains an existential, which a bounded container cannot hold; use an Array or an indirect enum")
-    }
     return layout
-  }
-
-  /// Whether Swift can copy and destroy a value whose bytes are all zero.
-  private static func isValidWhenZero(_ type: Any.Type) -> Bool {
-    if ValueWitnesses(of: type).isTrivial { return true }
-    if let array = type as? any AnyInlineArray.Type { return isValidWhenZero(array.elementType) }
-    switch MetadataKind(of: type) {
-    case .other: return ReferenceKind(of: type) != .inlineExistential
-    case .structure where String(reflecting: type).hasPrefix("Swift."): return type != AnyHashable.self
-    case .structure, .tuple: return StoredProperty.all(of: type).allSatisfy { isValidWhenZero($0.type) }
-    case .enumeration, .optional:
-      guard let metadata = try? EnumMetadata(type, allowsIndirectCases: true) else { return false }
-      let tag = metadata.tag([UInt64](repeating: 0, count: TypeSize(of: type).size / 8 + 1))
-      return metadata.indirectCases.contains(tag) || metadata.cases[tag].payload.map(isValidWhenZero) ?? true
-    }
   }
 }
 

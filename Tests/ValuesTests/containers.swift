@@ -1,0 +1,1 @@
+../Integration/CommandTests/Shapes/containers.swift
