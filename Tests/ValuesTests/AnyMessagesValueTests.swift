@@ -147,6 +147,39 @@ import Testing
     static var models: Models { [] }
   }
 
+  private struct Depot {
+    struct Parcel: NetworkMessage { var to: Int }
+    var stock = [0, 0]
+    var known: Set<Int> = []
+    var network = UnboundedNetwork<Parcel>(.unordered)
+  }
+
+  @Test(arguments: [33, 35, 512]) func aCountBeyondTheFirstCapacityIsTried(mark: Int) throws {
+    let machine = Machine(Depot()) {
+      Action("Order") { s in s.stock[0] = min(3, s.stock[0] + 1) }
+      Action("Alarm") { s in
+        s.network.count == mark && s.stock[0] == 3
+      } then: { s in
+        s.stock[1] = 1
+      }
+    } claims: {
+      Always("no alarm") { s in s.stock[1] == 0 }
+    }
+    let result = try check(try machine.lowered(), seed: 0)
+    #expect(result.isRefused && result.fault?.place == "action Alarm")
+  }
+
+  @Test(arguments: [-1, .min, .max]) func aKeyNeedNotBeAnIndex(key: Int) throws {
+    let machine = Machine(Depot(known: [key])) {
+      Action("Ship", for: 0..<2) { s, depot in s.network.send(.init(to: depot)) }
+      Action("Store", receiving: \.network) { s, parcel in s.stock[parcel.to] = 1 }
+    } claims: {
+      Always("little stock") { s in s.stock.allSatisfy { $0 <= 1 } }
+    }
+    let result = try check(try machine.lowered(), seed: 0)
+    #expect(result.verdict == .holds && result.facts.coreCount == 4)
+  }
+
   /// Generic code copies only the active payload of a generic enum, and leaves garbage in the rest.
   @Test func aGenericStateKeepsItsMessagesCanonical() throws {
     let results = try [Ring(names: [4, 5, 6]).lowered(), Ring(names: ["a", "b", "c"]).lowered()].map {

@@ -6,11 +6,20 @@ import DistCheckRuntime
 ///
 /// A step runs with at most one message in flight. If it calls `count` or `contains`, the first answer is that the
 /// network is empty. `advance()` then goes through all other answers, as a depth-first walk over a decision tree.
+/// It may repeat that walk for each of the `LargeCounts`, with networks that are either empty or have that count.
 struct OtherMessages {
   struct Query {
     var network: Int
     var isCount: Bool
     var answer: Int = 0
+  }
+
+  private struct Walk {
+    var combinations: Int = 0
+    var hasCounted: Bool = false
+    /// The count that this walk tries, or nil in the first walk.
+    var largeCount: Int?
+    var laterCounts: Range<Int> = 0..<0
   }
 
   private static var combinationLimit: Int { 100_000 }
@@ -21,16 +30,20 @@ struct OtherMessages {
   /// The maximum number of network queries to answer. The next query raises a signal, which reveals its
   /// source line.
   private let limit: UnsafeMutablePointer<Int> = .filled(with: 0)
-  private let combinations: UnsafeMutablePointer<Int> = .filled(with: 0)
+  private let walk: UnsafeMutablePointer<Walk> = .filled(with: Walk())
   private let networks: Networks
+  private let largeCounts: LargeCounts
 
-  init(_ networks: Networks) { self.networks = networks }
+  init(_ networks: Networks, _ largeCounts: LargeCounts) {
+    self.networks = networks
+    self.largeCounts = largeCounts
+  }
 
   func deallocate() {
     queries.deallocate()
     subjects.deallocate()
     limit.deallocate()
-    combinations.deallocate()
+    walk.deallocate()
   }
 
   /// Runs `body`, and answers the `count` and `contains` queries that it makes to sealed networks on this thread.
@@ -47,7 +60,7 @@ struct OtherMessages {
   func reset(limit: Int) {
     truncate(to: 0)
     self.limit.pointee = limit
-    combinations.pointee = 0
+    walk.pointee = Walk()
   }
 
   func subject(of query: Int) -> UnsafePointer<UInt64> {
@@ -56,20 +69,30 @@ struct OtherMessages {
   }
 
   /// Moves on to the next combination of answers, and returns false if there is none.
-  func advance() -> Bool {
-    combinations.pointee += 1
-    if combinations.pointee > Self.combinationLimit { raiseSignal(.tooManyAnswers) }
+  ///
+  /// - Parameter action: The action that is being evaluated, or nil for the constraint.
+  func advance(forAction action: Int?) -> Bool {
+    walk.pointee.combinations += 1
+    if walk.pointee.combinations > Self.combinationLimit { raiseSignal(.tooManyAnswers) }
 
     while queries.count > 0 {
       let last = queries.count - 1
       let query = queries[last]
-      if query.answer < (query.isCount ? networks.sites[query.network].capacity + 3 : 1) {
+      if query.isCount { walk.pointee.hasCounted = true }
+      if query.answer
+        < (query.isCount && walk.pointee.largeCount == nil ? networks.sites[query.network].capacity + 3 : 1)
+      {
         queries[last].answer += 1
         return true
       }
       truncate(to: last)
     }
-    return false
+
+    guard walk.pointee.hasCounted else { return false }
+    let counts = walk.pointee.largeCount == nil ? largeCounts.next(forAction: action) : walk.pointee.laterCounts
+    if counts.isEmpty { return false }
+    walk.pointee = Walk(largeCount: counts.lowerBound, laterCounts: counts.lowerBound + 1..<counts.upperBound)
+    return true
   }
 
   /// Makes the next evaluation fail at the last query whose answer assumed other messages, so that the error points to
@@ -109,6 +132,7 @@ struct OtherMessages {
   /// network exceeds.
   private func value(of query: Query) -> Int {
     guard query.isCount else { return query.answer }
+    if let count = walk.pointee.largeCount { return query.answer == 0 ? -1 : count }
     return switch query.answer - networks.sites[query.network].capacity {
     case 2: 1_000_000
     case 3: -1_000_000

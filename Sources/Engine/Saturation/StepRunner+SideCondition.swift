@@ -3,7 +3,8 @@ import DistCheckRuntime
 
 // The search relies on this side condition: other messages in flight never enable a step, and never change its effect.
 // The networks are *sealed*, which blocks all reads except `count` and `contains`. An evaluation that calls either of
-// those is repeated with every possible answer, so the condition is checked on every step, and not just on a sample.
+// those is repeated with every answer that the capacity allows, so the condition is checked on every step. Only larger
+// counts are tried on a sample; see `LargeCounts`.
 extension StepRunner {
   /// Whether the state passed to `look(at:)` satisfies the state constraint. Additional messages must not turn a
   /// violated constraint into a satisfied one.
@@ -16,7 +17,7 @@ extension StepRunner {
     if isWithin { return true }
 
     position.pointee.isHypothetical = true
-    while others.advance() {
+    while others.advance(forAction: nil) {
       if evaluate(constraint) { refuse { _ = evaluate(constraint) } }
     }
     return false
@@ -47,7 +48,7 @@ extension StepRunner {
     let end = steps.count
 
     var isHarmless = areSubsumed(from: taken == nil ? first : first + 1, by: taken)
-    while isHarmless && others.advance() {
+    while isHarmless && others.advance(forAction: action.index) {
       removeSteps(from: end)
       addSteps(of: action, instances, receiving: message)
       isHarmless = areSubsumed(from: end, by: taken)

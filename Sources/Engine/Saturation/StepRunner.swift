@@ -70,7 +70,7 @@ struct StepRunner {
       start: memory.allocate(networks.sites.count), count: networks.sites.count)
     for network in networks.sites.indices { receivingActions[network] = memory.copy(of: actions[network] ?? []) }
     buffer = memory.allocate(1)
-    others = OtherMessages(networks)
+    others = OtherMessages(networks, LargeCounts(networks, actionCount: system.actions.count, in: memory))
     ownWords = (system.ownLayout ?? system.layout).words
     position = memory.copy(of: [Position()]).baseAddress!
     core = memory.zeros(networks.stateWords)

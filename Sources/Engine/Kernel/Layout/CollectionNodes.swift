@@ -21,7 +21,8 @@ extension Receivers {
               CollectionNodes.word(at: bytes + $0, bits: keyBits) == address
             }
           } else {
-            Int(address) * stride < content.size ? Int(address) * stride : nil
+            // A key of a set can be any number, even a negative one.
+            address < UInt64(content.size / stride) ? Int(address) * stride : nil
           }
         return start.map { ce_hash_bytes(seed, bytes + $0, stride) } ?? DistCheckRuntime.hash(seed)
       }
