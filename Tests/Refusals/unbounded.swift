@@ -8,7 +8,7 @@ import DistCheck
 struct Flood: Specification {
   struct Ping: NetworkMessage { var isUrgent = false }
   typealias Link = UnboundedNetwork<Ping>
-  struct State: Variables { var network = Link(.unordered) }
+  struct State: Variables { var network = Link(.unordered), bounded = Network<32, Ping>(.unordered) }
   var actions: Actions<State> {
     Action("Send") { s in
       [s.network].allSatisfy { !$0.isFull }

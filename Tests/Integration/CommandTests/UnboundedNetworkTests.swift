@@ -36,6 +36,35 @@ import Testing
         Model("too many", Burst(count: 513)).checking("in order")
       }
     }
+
+    extension Network {
+      var isCrowded: Bool { count > 1 }
+      var hasRoom: Bool { !isFull }
+    }
+
+    /// The bounded network has the room that an unbounded one starts with.
+    struct Pair: Specification {
+      struct Ping: NetworkMessage {}
+      struct State: Variables {
+        var requests = UnboundedNetwork<Ping>(.unordered)
+        var replies = Network<32, Ping>(.unordered)
+      }
+      var asksInGenericCode = false
+
+      var actions: Actions<State> {
+        Action("Ask") { s in !s.requests.isCrowded && (!asksInGenericCode || s.requests.hasRoom) } then: { s in
+          s.requests.send(Ping())
+        }
+        Action("Answer", receiving: \\.requests) { s, _ in !s.replies.isFull } then: { s, _ in s.replies.send(Ping()) }
+      }
+      var properties: Properties<State> { Always("bounded") { s in s.replies.count <= s.replies.capacity } }
+      func mayStop(_ s: State) -> Bool { true }
+
+      static var models: Models {
+        Model("pair", Pair()).expects(.holds, distinctStates: 3 * 33)
+        Model("generic", Pair(asksInGenericCode: true))
+      }
+    }
     """
 
   private let workspace: Workspace
@@ -54,6 +83,15 @@ import Testing
       #expect(many.code == 0, "\(many.output)")
       #expect(many.errors.contains("many: more than 32 messages are in flight; starting again with room for 128"))
     }
+  }
+
+  @Test func onlyTheBoundedNetworkHasACapacity() async throws {
+    let pair = try await workspace.run("burst.swift", "--model", "pair")
+    #expect(pair.code == 0 && pair.errors.isEmpty, "\(pair.output)\(pair.errors)")
+
+    let generic = try await workspace.run("burst.swift", "--model", "generic")
+    #expect(generic.code == 75 && generic.output.contains("an UnboundedNetwork has no capacity"), "\(generic.output)")
+    #expect(generic.output.contains("if this is a Network<32, …>, give it another capacity"))
   }
 
   @Test func thePrintedCommandReplaysTheCounterexample() async throws {

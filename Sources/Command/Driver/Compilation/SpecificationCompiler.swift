@@ -120,8 +120,9 @@ struct SpecificationCompiler: Sendable {
         try Data(knownIR.utf8).write(to: work.program)
       } else {
         log(build, inputs)
-        try await compile(
-          build, main: main + dialect.declarations(for: file.sources.map(\.source)), in: work, &diagnostics)
+        let declarations =
+          try await dialect.declarations(for: file.sources.map(\.source)) + declarationsForBoundedNetworks(in: build)
+        try await compile(build, main: main + declarations, in: work, &diagnostics)
       }
 
       if modules.areOutdated {

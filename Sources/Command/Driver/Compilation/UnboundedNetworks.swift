@@ -23,6 +23,9 @@ package enum UnboundedNetworks {
   static func declarations(for file: SpecificationFile, capacity chosen: Int?) -> String {
     guard occur(in: file) else { return "" }
     let capacity = chosen ?? capacities[0]
+    let advice =
+      tokens(of: file).contains { !$0.occurrences(of: "Network", "<").isEmpty }
+      ? "; if this is a Network<\(capacity), …>, give it another capacity, because the two are the same type here" : ""
     return """
       import CDistCheckEngine
       public typealias \(name)<Message: DistCheck.ValueMessage> = DistCheck.Network<\(capacity), Message>
@@ -30,7 +33,7 @@ package enum UnboundedNetworks {
         @_transparent public var capacity: Swift.Int {
           if Self.capacity == \(capacity) {
             ce_begin_failure_here()
-            ce_fail("an \(name) has no capacity, and is never full; compare its count with a number", "")
+            ce_fail("an \(name) has no capacity, and is never full; compare its count with a number\(advice)", "")
           }
           return Self.capacity
         }
@@ -39,6 +42,8 @@ package enum UnboundedNetworks {
 
       """
   }
+
+  static func tokens(of file: SpecificationFile) -> [SourceTokens] { file.sources.map { SourceTokens($0.source) } }
 
   /// Refuses the ready-made eavesdropper, because it replays messages until the network is full.
   static func validate(_ file: SpecificationFile) throws(CommandError) {
