@@ -9,7 +9,7 @@ extension Layout {
     /// The offset of the byte that says how the network treats messages.
     package var transport: Int
 
-    /// A transport bit that no real state sets. While it is set, any access to the network fails; see `Transport`.
+    /// A transport bit that no real state sets. While it is set, any access to the network fails; see `MarkedTransport`.
     package static var seal: UInt8 { 16 }
 
     /// The maximum number of networks that can be sealed with their numbers, which take three spare bits.

@@ -182,9 +182,13 @@ final class SealedRunner {
 
     let firstSent = sent.count
     var takesMessage = received != nil
+    var isBack = false
     let hasNumbers = coder.forEachMessage(in: successor) { message in
+      if !mayStay && message == received { isBack = true }
       if mayStay && takesMessage && message == received { takesMessage = false } else { sent.append(message) }
     }
+    // The step has either sent the message again, or restored a copy of the network that has it at the head of its link.
+    if isBack { return .needsWholeState }
     guard hasNumbers, let target = coder.numbers.core(of: successor) else { return .failed }
 
     steps.append(

@@ -32,7 +32,7 @@ struct Receipts {
     of network: Network<capacity, Message>.Type, at offset: Int, takenBy takers: (any Finite.Type)?
   ) {
     messages = offset
-    transport = offset + MemoryLayout<Network<capacity, Message>>.offset(of: \.transport)!
+    transport = offset + MemoryLayout<Network<capacity, Message>>.offset(of: \.markedTransport)!
     message = Message.self
     size = TypeSize(of: Message.self)
     self.takers = takers

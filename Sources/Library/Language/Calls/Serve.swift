@@ -118,7 +118,7 @@ public func Answer<State, Identity, Locals, Caller, let capacity: Int, Request, 
           let index = service.of(s).pointee.requests.receipt(k / Identity.count).index
           guard Process.isAt(step, k % Identity.count, in: s),
             service.of(s).pointee.isDeliverable(at: index)
-              || step.pointee.servers.areSeveral && service.of(s).pointee.requests.transport.isFIFO
+              || step.pointee.servers.areSeveral && service.of(s).pointee.requests.markedTransport.isFIFO
                 && service.canOvertake(index, to: k % Identity.count, step, in: s)
           else { return false }
           let request = service.of(s).pointee.requests.elements[index]
@@ -177,7 +177,7 @@ struct ServiceDeclaration {
         let requests = service.of(source).pointee.requests.count
         return InstanceLoop<State>.explore(
           source, buffer, first, limit,
-          count: service.of(source).pointee.requests.transport.loses ? service.of(source).pointee.storedCount : 0,
+          count: service.of(source).pointee.requests.markedTransport.loses ? service.of(source).pointee.storedCount : 0,
           isEnabled: { s, k in
             k < requests
               ? service.of(s).pointee.isDeliverable(at: k)

@@ -37,7 +37,7 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
 
   @inlinable @inline(__always)
   func requireAllRequests() {
-    let mark = requests.transport.raw &>> InertRequests.markShift
+    let mark = requests.markedTransport.raw &>> InertRequests.markShift
     if mark != 0 { ErasedRead.ofService(mark) }
     requireAllSteps()
   }
@@ -46,7 +46,7 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
   /// messages could otherwise miss states, because the reduction skips some.
   @inlinable @inline(__always)
   func requireAllSteps() {
-    let mark = replies.transport.raw &>> InertRequests.markShift
+    let mark = replies.markedTransport.raw &>> InertRequests.markShift
     if mark != 0 { ErasedRead.ofMessages(mark) }
   }
 
@@ -86,13 +86,15 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
       hasMarked = true
       requests.elements[index] = request
     }
-    if hasMarked && !requests.transport.isFIFO { requests.elements.sort(droppingCopies: requests.transport.isGrowing) }
+    if hasMarked && !requests.markedTransport.isFIFO {
+      requests.elements.sort(droppingCopies: requests.markedTransport.isGrowing)
+    }
   }
 
   /// Closes the matching connections, so that later requests can overtake those that are now in flight.
   @inlinable @inline(__always)
   mutating func close(where isClosed: (Caller, _ port: UInt8) -> Bool) {
-    guard requests.transport.isFIFO else { return }
+    guard requests.markedTransport.isFIFO else { return }
     for index in 0..<requests.count {
       let request = requests.elements[index]
       let isLast = index &+ 1 == requests.count || requests.elements[index &+ 1].link != request.link
@@ -104,7 +106,7 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
   /// copies.
   @inlinable @inline(__always)
   func isDeliverable(at index: Int) -> Bool {
-    requests.transport.allowLooking()
+    requests.markedTransport.allowLooking()
     return requests.isDeliverable(at: index) || requests.elements[index &- 1].endsConnection
   }
 

@@ -4,15 +4,15 @@ extension Network {
   /// The number of receipts, which are the ways to receive a message. Each slot has one receipt. On a duplicating
   /// network it has two: one removes the message, and the other leaves it in flight.
   @inlinable @inline(__always)
-  var receiptCount: Int { transport.duplicates ? elements.count &* 2 : elements.count }  // a capacity is at most 65,535
+  var receiptCount: Int { markedTransport.duplicates ? elements.count &* 2 : elements.count }  // a capacity is at most 65,535
 
   @inlinable @inline(__always)
   func receipt(_ ordinal: Int) -> (index: Int, stays: Bool) {
-    transport.duplicates ? (ordinal &>> 1, ordinal & 1 == 1) : (ordinal, transport.isGrowing)
+    markedTransport.duplicates ? (ordinal &>> 1, ordinal & 1 == 1) : (ordinal, markedTransport.isGrowing)
   }
 
   @inlinable @inline(__always)
-  func isDuplication(_ ordinal: Int) -> Bool { transport.duplicates && ordinal & 1 == 1 }
+  func isDuplication(_ ordinal: Int) -> Bool { markedTransport.duplicates && ordinal & 1 == 1 }
 
   @inlinable @inline(__always)
   mutating func receive(_ ordinal: Int) -> Message {
@@ -31,7 +31,7 @@ extension Network {
   @usableFromInline
   func describe(_ ordinal: Int) -> [Value] {
     let (index, stays) = receipt(ordinal)
-    return [Value(describing: elements[index])] + (stays && transport.duplicates ? [.name("and it stays")] : [])
+    return [Value(describing: elements[index])] + (stays && markedTransport.duplicates ? [.name("and it stays")] : [])
   }
 }
 
@@ -145,7 +145,7 @@ extension Action {
     table = ActionTable(name, file, line, .loss, eachMessageOf: network) { source, buffer, first, limit in
       InstanceLoop<State>.explore(
         source, buffer, first, limit,
-        count: network.of(source).pointee.transport.loses ? network.of(source).pointee.elements.count : 0,
+        count: network.of(source).pointee.markedTransport.loses ? network.of(source).pointee.elements.count : 0,
         isEnabled: { s, k in network.of(s).pointee.isDeliverable(at: k) },
         effect: { s, _, k in network.of(s).pointee.elements.remove(at: k) })
     }

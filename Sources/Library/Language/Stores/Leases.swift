@@ -64,7 +64,7 @@ extension StoreServer {
         service.pointee.requests.elements[index].isOrphan = true
       }
 
-      let transport = service.pointee.requests.transport
+      let transport = service.pointee.requests.markedTransport
       if !transport.isFIFO { service.pointee.requests.elements.sort(droppingCopies: transport.isGrowing) }
     }
   }

@@ -11,7 +11,7 @@ extension Network {
     let first = left.link
     let second = right.link
     if first != second { return first < second ? -1 : 1 }
-    guard first == Layout.Links.byAddress, Addresses<Message>.exist, !transport.ignoresAddresses else { return 0 }
+    guard first == Layout.Links.byAddress, Addresses<Message>.exist, !markedTransport.ignoresAddresses else { return 0 }
     return Addresses<Message>.compare(left, right)
   }
 

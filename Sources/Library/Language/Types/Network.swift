@@ -37,24 +37,27 @@ extension ValueMessage {
 @frozen
 public struct Network<let capacity: Int, Message: ValueMessage> {
   @usableFromInline var elements = Elements<capacity, Message>()
-  /// The network's guarantees about order, loss and duplication.
-  public let transport: Transport
+  @usableFromInline let markedTransport: MarkedTransport
 
   /// Creates a network with no messages in flight.
   @inlinable
   public init(_ transport: Transport) {
-    self.transport = transport
+    markedTransport = MarkedTransport(transport)
     if transport.isFIFO { Addresses<Message>.register() }
   }
+
+  /// The network's guarantees about order, loss and duplication.
+  @_alwaysEmitIntoClient  // With `@inlinable`, a key path to this property crashes Swift 6.3.
+  public var transport: Transport { @inline(__always) get { markedTransport.unmarked } }
 
   /// The number of messages in flight.
   @inlinable
   public var count: Int {
-    guard _slowPath(transport.isSealed) else { return elements.count }
+    guard _slowPath(markedTransport.isSealed) else { return elements.count }
 
     // On a sealed network, the search supplies the number of other messages. A negative answer makes the count at most
     // 0, which disables any upper bound on it.
-    let others = ce_query_network(transport.raw, nil)
+    let others = ce_query_network(markedTransport.raw, nil)
     return others < 0 ? others &+ 1 : others &+ elements.count
   }
 
@@ -72,20 +75,20 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   @inlinable
   public func contains(_ message: Message) -> Bool {
     let message = UnusedBytes.cleared(message)
-    if _slowPath(transport.isSealed), isAmongOtherMessages(message) { return true }
-    return transport.isFIFO ? elements.firstIndex(of: message) != nil : elements.has(message)
+    if _slowPath(markedTransport.isSealed), isAmongOtherMessages(message) { return true }
+    return markedTransport.isFIFO ? elements.firstIndex(of: message) != nil : elements.has(message)
   }
 
   /// Asks the search about the messages that a sealed network does not show.
   @inlinable
   func isAmongOtherMessages(_ message: Message) -> Bool {
-    if _isPOD(Message.self) { return withUnsafePointer(to: message) { ce_query_network(transport.raw, $0) } != 0 }
-    return withImage(of: message) { ce_query_network(transport.raw, $0) } != 0
+    if _isPOD(Message.self) { return withUnsafePointer(to: message) { ce_query_network(markedTransport.raw, $0) } != 0 }
+    return withImage(of: message) { ce_query_network(markedTransport.raw, $0) } != 0
   }
 
   @inlinable
   public func contains(where predicate: (Message) -> Bool) -> Bool {
-    transport.allowLooking()
+    markedTransport.allowLooking()
     return elements.contains(where: predicate)
   }
 
@@ -94,7 +97,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
 
   @inlinable
   public func count(where predicate: (Message) -> Bool) -> Int {
-    transport.allowLooking()
+    markedTransport.allowLooking()
     return elements.count(where: predicate)
   }
 
@@ -103,16 +106,16 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   public mutating func send(_ message: Message) {
     let message = UnusedBytes.cleared(message)
     let full: StaticString = "a network of capacity % is full"
-    if Elements<capacity, Message>.canBeSplit && transport.isGrowing {
+    if Elements<capacity, Message>.canBeSplit && markedTransport.isGrowing {
       return elements.add(message, isSet: true, full: full)
     }
     var index: Int
-    if transport.isFIFO {
+    if markedTransport.isFIFO {
       index = elements.count
       while index > 0, compareLinks(elements[index &- 1], message) > 0 { index &-= 1 }
     } else {
       let position = elements.position(of: message)
-      if position.isPresent && transport.isGrowing { return }
+      if position.isPresent && markedTransport.isGrowing { return }
       index = position.index
     }
     elements.insert(message, at: index, full: full)
@@ -123,7 +126,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   /// An action that is declared with `receiving:` does this automatically.
   @inlinable
   public mutating func remove(_ message: Message) {
-    transport.allowLooking()
+    markedTransport.allowLooking()
     guard let index = elements.firstIndex(of: UnusedBytes.cleared(message)) else {
       specificationFailure("cannot remove a message that is not in the network")
     }
@@ -133,7 +136,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   /// Drops every message that satisfies the predicate, for example those in the buffers of a crashed node.
   @inlinable
   public mutating func removeAll(where predicate: (Message) -> Bool) {
-    transport.allowLooking()
+    markedTransport.allowLooking()
     elements.removeAll(where: predicate)
   }
 
@@ -142,8 +145,8 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   @inlinable
   func isDeliverable(at index: Int) -> Bool {
     if index == 0 { return true }
-    if transport.isFIFO { return compareLinks(elements[index &- 1], elements[index]) != 0 }
-    return transport.isGrowing || !elements.areSame(index &- 1, index)
+    if markedTransport.isFIFO { return compareLinks(elements[index &- 1], elements[index]) != 0 }
+    return markedTransport.isGrowing || !elements.areSame(index &- 1, index)
   }
 
   @inlinable
@@ -185,7 +188,7 @@ extension Network {
 extension Network: Sequence {
   @inlinable
   public func makeIterator() -> ElementIterator<capacity, Message> {
-    transport.allowLooking()
+    markedTransport.allowLooking()
     return ElementIterator(elements)
   }
 }
@@ -193,20 +196,20 @@ extension Network: Sequence {
 extension Network: Choosable {
   @inlinable
   public var choiceCount: Int {
-    transport.allowLooking()
+    markedTransport.allowLooking()
     return elements.count
   }
 
   /// The messages that can be received next, each once.
   @inlinable
   public func choice(at index: Int) -> Message? {
-    transport.allowLooking()
+    markedTransport.allowLooking()
     return deliverable(at: index)
   }
 
   @inlinable
   public var _instanceCount: Int {
-    transport.allowChoosing()
+    markedTransport.allowChoosing()
     return elements.count
   }
 
@@ -219,11 +222,11 @@ extension Network: Choosable {
 
 extension Network: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
-    let distance = MemoryLayout<Self>.offset(of: \.transport)! - MemoryLayout<Self>.offset(of: \.elements)!
+    let distance = MemoryLayout<Self>.offset(of: \.markedTransport)! - MemoryLayout<Self>.offset(of: \.elements)!
     let list = try Elements<capacity, Message>.layout(
       isOrdered: false, links: links(transportAt: distance),
       isSet: { ($0 + distance).load(as: Transport.self).isGrowing })
     let messages = Layout.Field(name: "messages", offset: MemoryLayout<Self>.offset(of: \.elements)!, layout: list)
-    return Layout(Self.self, .hidden(try Layout.Field("transport", \Self.transport), behind: messages))
+    return Layout(Self.self, .hidden(try Layout.Field("transport", \Self.markedTransport), behind: messages))
   }
 }

@@ -47,6 +47,30 @@ public struct Transport: BitwiseCopyable, Equatable {
 
   @inlinable
   public static func == (left: Self, right: Self) -> Bool { left.raw & 15 == right.raw & 15 }
+}
+
+/// The transport as a network stores it, with the engine's marks in the upper four bits.
+///
+/// The marks describe one network. A specification only ever gets the ``Transport``, so it cannot pass them on to
+/// another network.
+@frozen @usableFromInline
+struct MarkedTransport: BitwiseCopyable {
+  @usableFromInline let raw: UInt8
+
+  @inlinable
+  init(_ transport: Transport) { raw = transport.raw }
+
+  @inlinable
+  var unmarked: Transport { Transport(raw: raw & 15) }
+
+  @inlinable
+  var isGrowing: Bool { Transport(raw: raw).isGrowing }
+  @inlinable
+  var isFIFO: Bool { Transport(raw: raw).isFIFO }
+  @inlinable
+  var loses: Bool { Transport(raw: raw).loses }
+  @inlinable
+  var duplicates: Bool { Transport(raw: raw).duplicates }
 
   /// Whether the network is sealed. Analyses seal a network to detect code that inspects its messages; real states are
   /// never sealed. The upper three bits hold the network's number (from 1), or a service's tag.
@@ -67,12 +91,22 @@ public struct Transport: BitwiseCopyable, Equatable {
   func allowChoosing() { precondition(raw & 240 != 16) }
 }
 
-extension Transport: CustomReflectable {
+extension MarkedTransport: CustomReflectable {
   /// Code that describes a network as text reads its messages by reflection, and passes through here.
-  public var customMirror: Mirror {
+  @usableFromInline
+  var customMirror: Mirror {
     if isSealed { ce_note_network_reflection() }
-    return Mirror(self, children: ["raw": raw], displayStyle: .struct)
+    return unmarked.customMirror
   }
+}
+
+extension MarkedTransport: LayoutDescribing {
+  @usableFromInline
+  static func layout() throws(LayoutError) -> Layout { try Transport.layout() }
+}
+
+extension Transport: CustomReflectable {
+  public var customMirror: Mirror { Mirror(self, children: ["raw": raw], displayStyle: .struct) }
 }
 
 extension Transport: LayoutDescribing {

@@ -98,6 +98,8 @@ final class ExistentialCoder<Existential>: ValueCoder {
 
   private var tags: [ObjectIdentifier: UInt64] = [:]
   private var types: [UInt64: Any.Type] = [:]
+  /// The networks in the values with each tag.
+  private var networks: [UInt64: [DeclaredNetwork]] = [:]
 
   init() { super.init(Existential.self, .existential) }
 
@@ -108,16 +110,22 @@ final class ExistentialCoder<Existential>: ValueCoder {
 
   private func tag(of type: Any.Type) -> UInt64 {
     if let known = lock.withLock({ _ in tags[ObjectIdentifier(type)] }) { return known }
-    do { try validate(element: Layout.of(type)) } catch {
+    let layout: Layout
+    do {
+      layout = try Layout.of(type)
+      try validate(element: layout)
+    } catch {
       evaluationFailure("a value of type \(type) cannot be stored: \(error)")
     }
 
     // The full name of a private type contains an address, which differs between processes.
     let mangled = String(reflecting: type).contains("$") ? nil : _mangledTypeName(type)
     let tag = PooledContent(text: mangled ?? "private \(type)").number
+    let declared = DeclaredNetwork.all(in: layout)
     let isTaken = lock.withLock { _ in
       if let other = types[tag], other != type { return true }
       types[tag] = type
+      networks[tag] = declared
       tags[ObjectIdentifier(type)] = tag
       return false
     }
@@ -129,9 +137,20 @@ final class ExistentialCoder<Existential>: ValueCoder {
     let existential = value.load(as: Existential.self)
     func open<T>(_: T.Type) -> UInt64 {
       guard let inner = existential as? T else { failToRebuild() }
-      return withMemory(of: inner) { wrap($0, tag: tag(of: T.self), cache.codec(of: T.self), cache) }
+      let tag = tag(of: T.self)
+      let number = withMemory(of: inner) { wrap($0, tag: tag, cache.codec(of: T.self), cache) }
+      refuseSealedNetworks(in: number, tag: tag)
+      return number
     }
     return _openExistential(Swift.type(of: existential as Any), do: open)
+  }
+
+  /// Storing a network reads all its messages. The layout of the state cannot reveal that it happens in an existential.
+  private func refuseSealedNetworks(in number: UInt64, tag: UInt64) {
+    var declared: [DeclaredNetwork] = []
+    lock.withLock { _ in declared = networks[tag] ?? [] }
+    guard !declared.isEmpty, let content = PooledContent(number: number) else { return }
+    if content.withBytes({ image in declared.contains { $0.isSealed(in: image) } }) { raiseSignal(.networkRead) }
   }
 
   override func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {

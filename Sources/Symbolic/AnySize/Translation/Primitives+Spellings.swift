@@ -6,6 +6,7 @@ extension Primitives {
     addLogSpellings()
     addMapSpellings()
 
+    add("Network.transport") { $0[0]["transport"] }
     add("Network.removeAll()") { call in
       try call.updateNetwork { try $0.keep(LibraryCall.set($0.messages.key) { _ in .no }.table) }
     }
