@@ -34,14 +34,17 @@ import Testing
     }
   }
 
-  /// The number of states, which must be the same with the step cache. No self-check may correct the cache.
+  /// The number of states, which must be the same with the step cache.
   private func states(_ transport: Transport, _ action: Action<Board>) throws -> Int {
     var cached = TableThresholds(rows: .max)
     cached.comparisonInterval = .max
     let results = try [TableThresholds.never, cached].map { thresholds in
       var options = SearchOptions(threads: 1)
       options.tables = thresholds
-      return Checker(try machine(transport, action).lowered(), options: options).check()
+      var system = try machine(transport, action).lowered()
+      // The sample for hidden inputs would run every step of so small a system on the whole state.
+      for index in system.actions.indices { system.actions[index].visited = nil }
+      return Checker(system, options: options).check()
     }
     #expect(results[0].holds && results[1].comparableParts == results[0].comparableParts)
     #expect(results[1].facts.stepCache?.states == results[0].distinctStates)
