@@ -4,7 +4,9 @@ extension Network {
   /// The number of receipts, which are the ways to receive a message. Each slot has one receipt. On a duplicating
   /// network it has two: one removes the message, and the other leaves it in flight.
   @inlinable @inline(__always)
-  var receiptCount: Int { markedTransport.duplicates ? elements.count &* 2 : elements.count }  // a capacity is at most 65,535
+  var receiptCount: Int {
+    markedTransport.duplicates ? elements.count &* 2 : elements.count  // a capacity is at most 65,535
+  }
 
   @inlinable @inline(__always)
   func receipt(_ ordinal: Int) -> (index: Int, stays: Bool) {
