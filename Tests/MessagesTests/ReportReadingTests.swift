@@ -15,7 +15,7 @@ import Testing
   }
 
   /// Each kind of report object can be read even if it has only the keys that an earlier release wrote.
-  @Test(arguments: ["6ba4e50", "8f98dbf", "4f62dfaa", "c4f61c70", "aa9174d5", "994b3caf"])
+  @Test(arguments: ["6ba4e50", "8f98dbf", "4f62dfaa", "c4f61c70", "aa9174d5", "994b3caf", "1ceec305"])
   func keysOfReleasesSuffice(commit: String) throws {
     let types: [(marks: Set<Substring>, type: any JSONRecord.Type)] = [
       (["distinctStates", "schema"], Report.self), (["walks", "changePoints"], SimulationReport.self),

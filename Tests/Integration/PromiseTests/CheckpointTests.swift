@@ -113,9 +113,22 @@ import Testing
     ("rumours", [153, 298, 7]),
   ])
   func resumesASearchOfSwiftValues(kind: String, counts: [Int]) async throws {
+    try await expect(counts, resuming: kind, of: .sixth)
+  }
+
+  /// The stored states hold networks whose links come from addresses, networks without a capacity, or both.
+  @Test(arguments: [
+    ("letters", [477, 1087, 9]), ("preloaded", [170, 311, 7]), ("writes", [1380, 5157, 12]), ("regions", [52, 91, 7]),
+    ("gossip", [124, 351, 7]),
+  ])
+  func resumesASearchOfNetworks(model: String, counts: [Int]) async throws {
+    try await expect(counts, resuming: model, of: .seventh)
+  }
+
+  private func expect(_ counts: [Int], resuming kind: String, of release: Release) async throws {
     let workspace = try Workspace()
-    try await unpack(kind, of: .sixth, in: workspace)
-    let outcome = try await Release.sixth.shell(
+    try await unpack(kind, of: release, in: workspace)
+    let outcome = try await release.shell(
       #"distcheck resume "$scratch/saved" --optimize never --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.output.prefix(1000))\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
@@ -168,6 +181,7 @@ import Testing
       "/var/tmp/distcheck-released/corrected.swift": release.files.appending(path: "corrected.swift").path,
       "/var/tmp/distcheck-released/handlers.swift": release.files.appending(path: "handlers.swift").path,
       "/var/tmp/distcheck-released/values.swift": release.files.appending(path: "values.swift").path,
+      "/var/tmp/distcheck-released/networks.swift": release.files.appending(path: "networks.swift").path,
       "/var/tmp/distcheck-released/connections.swift": release.files.appending(path: "connections.swift").path,
       "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(
         path: "Checkpoints/symmetric/pointers.swift"

@@ -16,8 +16,8 @@ import Testing
     #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
   }
 
-  /// The second file imports `DistCheckSwift`.
-  @Test(arguments: ["package-code.swift", "994b3caf/Files/values.swift"])
+  /// The files of releases import `DistCheckSwift`.
+  @Test(arguments: ["package-code.swift", "994b3caf/Files/values.swift", "1ceec305/Files/networks.swift"])
   func packageCodeCompilesWithoutWarnings(file: String) async throws {
     let outcome = try await Release.first.shell(
       #"swiftc -typecheck -warnings-as-errors -swift-version 6 -parse-as-library "$@""#,

@@ -13,7 +13,8 @@ struct Release: Sendable, CustomTestStringConvertible {
   static let fourth = Release(commit: "c4f61c70", checkpointFormat: 3)
   static let fifth: Release = Release(commit: "aa9174d5", checkpointFormat: 3)
   static let sixth: Release = Release(commit: "994b3caf", checkpointFormat: 3)
-  static let all = [first, second, third, fourth, fifth, sixth]
+  static let seventh: Release = Release(commit: "1ceec305", checkpointFormat: 3)
+  static let all = [first, second, third, fourth, fifth, sixth, seventh]
 
   static let root = Checkout.root
   static let build = Executable.folder
