@@ -52,6 +52,20 @@ import Testing
     #expect(page.utf8.count < 600_000)
   }
 
+  @Test(arguments: [["votes.swift"], ["votes.swift", "next.swift"]]) func linksInASummary(paths: [String]) {
+    var report = Fixture.report(named: "votes")
+    report.expectation.mismatches = []
+    report.facts.links = [.init(network: "wire", text: "links of wire: one for each node")]
+    report.facts.links[0].warning = "ask and its reply share a link"
+    var lines: [String] = []
+    let summary = SummaryRecorder(paths: paths, style: .plain, options: .init()) { lines.append($0) }
+    for report in [report, report, Fixture.report(named: "next", in: "next.swift")] {
+      summary.record(.checked(report, .init(values: [], isChosen: false)))
+    }
+    #expect(lines.count { $0.contains("its reply share a link") } == 1)
+    #expect(lines.count { $0.contains("links of wire") } == (paths.count == 1 ? 1 : 0))
+  }
+
   @Test func remarksOnTheSpecification() {
     var report = Fixture.report(named: "votes")
     #expect(report.published["remarks"].isNull)

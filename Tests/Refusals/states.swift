@@ -14,6 +14,8 @@
 // options: --model subset
 // row: Sets of sets of more than 20 elements
 // options: --model sets
+// row: A `link` that is not an `Int`, in a message on a `.fifo` network
+// options: --model link
 
 import DistCheck
 
@@ -75,4 +77,15 @@ struct Nested: Specification {
   struct State: BitwiseCopyable { var sets = Subset<Subset<Bounded<0, 30>>>() }
   var initial: Initial<State> { State() }
   static var models: Models { Model("sets", Nested()) }
+}
+
+struct Channels<let count: Int>: Specification {
+  enum Note: NetworkMessage {
+    case urgent, routine
+
+    var link: Bool { self == .urgent }
+  }
+  struct State: BitwiseCopyable { var network = Network<2, Note>(.fifo) }
+  var initial: Initial<State> { State() }
+  static var models: Models { Model("link", Channels<2>()) }
 }

@@ -30,3 +30,13 @@ void ce_add_type(const void *type, const void *blanks, uint32_t flags) {
   }
   __atomic_store_n(&lock, 0, __ATOMIC_RELEASE);
 }
+
+static _Thread_local int linkOverride = CE_NO_LINK_OVERRIDE;
+
+int ce_link_override(void) { return linkOverride; }
+
+void ce_set_link_override(int comparison) {
+  if (linkOverride != CE_NO_LINK_OVERRIDE) __atomic_fetch_sub(&ce_type_flags, 256, __ATOMIC_RELAXED);
+  linkOverride = comparison;
+  if (linkOverride != CE_NO_LINK_OVERRIDE) __atomic_fetch_add(&ce_type_flags, 256, __ATOMIC_RELAXED);
+}

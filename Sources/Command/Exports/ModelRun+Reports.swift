@@ -36,7 +36,7 @@ extension ModelRun {
       let isViolated = property.verdict == .violated
       var exhibit = Exhibit(
         title: isViolated ? Self.violation(property.kind, property.name) : "reaches \"\(property.name)\"",
-        specification: report.specification, model: report.model, trace: trace, remarks: trace.reasons)
+        specification: report.specification, model: report.model, trace: trace, remarks: trace.explanation)
       if isViolated { exhibit.outcome = Exhibit.outcome(violating: property.name, property.kind.rawValue) }
       guard isViolated && report.fault == nil && property.name == shown else { return exhibit }
       exhibit.remarks += report.exclusions(.plain) + report.refusal(.plain)
@@ -127,7 +127,7 @@ extension ModelRun {
       exhibits.append(
         Exhibit(
           title: violation, specification: specification, model: report.model, trace: trace,
-          remarks: (report.shortening().map { [$0] } ?? []) + trace.reasons, replayCommand: replayCommand,
+          remarks: (report.shortening().map { [$0] } ?? []) + trace.explanation, replayCommand: replayCommand,
           outcome: Exhibit.outcome(violating: property.name, property.kind.rawValue)))
       if status != .passed {
         addViolation(property.kind, property.name, line: property.line, file: property.file, trace)
@@ -194,7 +194,7 @@ extension ModelRun {
     exhibits = [
       Exhibit(
         title: verdict.isEmpty ? "an execution" : verdict, specification: specification, model: replay.model,
-        trace: replay.trace, remarks: replay.trace.reasons,
+        trace: replay.trace, remarks: replay.trace.explanation,
         outcome: replay.fault != nil
           ? ".fails"
           : replay.violated.first.flatMap {

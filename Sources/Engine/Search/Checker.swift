@@ -108,6 +108,7 @@ public struct Checker {
         budget: limits.budget,
         isLimited: !limits.refusedKinds.isEmpty || result.isReduced || result.facts.hasReducedCalls)
     }
+    result.describeLinks(of: system)
     return result
   }
 

@@ -32,7 +32,7 @@ struct Remarks {
       note("\(report.expectation.phrase), but that property was left out")
     }
 
-    remarks += report.notesOnFixedInputs.map(style.dim)
+    remarks += report.notesOnFixedInputs.map(style.dim) + report.facts.links.lines(style)
     if report.scenario != nil { return remarks }
     remarks += temporalRemarks() + report.specificationNotes.map(style.dim)
     if !report.omissions.isEmpty { remarks += (["not modelled:"] + report.omissions.map { "  \($0)" }).map(style.dim) }

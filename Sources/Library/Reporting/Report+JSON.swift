@@ -27,7 +27,7 @@ extension Report: JSONRecord {
     .later("quantities", \.quantities), .key("markov", \.markov), .later("chance", \.facts.hasChance),
     .key("actions", \.actions), .key("error", \.fault), .key("faults", \.faults), .key("conditions", \.conditions),
     .later("allocations", \.allocations), .key("expectation", \.expectation), .sparse("tables", \.facts.tables),
-    .sparse("stepCache", \.facts.stepCache),
+    .sparse("stepCache", \.facts.stepCache), .sparse("links", \.facts.links),
     .sparse("droppedRequests", \.facts.droppedRequests),
     .sparse("mergedSteps", \.facts.mergedSteps), .sparse("coveredFields", \.facts.coveredFields),
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
@@ -152,6 +152,7 @@ extension Report.Trace: JSONRecord {
     .key("token", \.token), .key("loop", \.loop), .key("steps", \.steps), .later("reasons", \.reasons),
     .key("declaration", \.declaration), .sparse("modifiers", \.modifiers), .sparse("earlierSteps", \.earlierSteps),
     .sparse("shape", \.shape), .sparse("omittedSteps", \.omittedSteps), .sparse("simplicity", \.simplicity),
+    .sparse("overtaking", \.overtaking),
     .sparse("presentation", \.presentation) { $0.presentation != .blank },
   ]
 

@@ -206,7 +206,8 @@ extension CheckResult: CustomStringConvertible {
     let report = Report(
       self, specification: "", model: "check", allocations: [],
       expectation: .blank, abridgesTraces: true)
-    let summary = [report.headline(.plain), report.counts()] + report.notesOnFixedInputs
-    return (summary + (report.counterexample?.text(.plain) ?? [])).joined(separator: "\n")
+    let summary = [report.headline(.plain), report.counts()] + report.notesOnFixedInputs + facts.links.lines(.plain)
+    let steps = report.counterexample.map { $0.text(.plain) + [$0.overtaking].compactMap { $0 } } ?? []
+    return (summary + steps).joined(separator: "\n")
   }
 }

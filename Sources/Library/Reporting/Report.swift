@@ -158,6 +158,8 @@ public struct Report: Equatable, Sendable {
     /// Lines that name the values in the last state that cause the violation. Empty if no individual values can be
     /// blamed.
     public var reasons: [String] = []
+    /// A sentence about the first message that overtakes another, because their field names give them different links.
+    package var overtaking: String?
     /// The complexity of the trace, if it was chosen as the simplest of its length.
     public var simplicity: Simplicity?
     /// The number of steps missing from the middle of `steps`. Only traces that are printed as text omit any.
@@ -271,10 +273,16 @@ extension Report {
     if !facts.coveredFields.isEmpty { reductions.append("covering") }
     loss = result.loss
 
+    func trace(of property: CheckResult.Property) -> Trace? {
+      property.trace.map {
+        property.verdict == .violated
+          ? Trace(counterexample: $0, isAbridged: abridgesTraces) : Trace($0, isAbridged: abridgesTraces)
+      }
+    }
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, temporal: $0.temporal,
-        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) }, image: $0.image.map { Image($0) },
+        trace: trace(of: $0), image: $0.image.map { Image($0) },
         file: $0.location?.companion(of: specification))
     }
     actions = result.actions.map {
@@ -286,7 +294,8 @@ extension Report {
       let location = $0.location ?? $0.action.map { result.actions[$0].location }
       return Fault(
         message: $0.messageWithField, place: $0.place, line: location?.line, frames: $0.fault.frames,
-        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) }, file: location?.companion(of: specification))
+        trace: $0.trace.map { Trace(counterexample: $0, isAbridged: abridgesTraces) },
+        file: location?.companion(of: specification))
     }
 
     faults = result.faults

@@ -12,7 +12,7 @@ extension SimulationReport: JSONRecord {
     .key("peakMemoryBytes", \.peakMemory), .key("threads", \.threads), .later("lassos", \.checksLiveness),
     .key("lengths", \.lengths), .key("endings", \.endings), .key("found", \.origin), .key("properties", \.properties),
     .key("actions", \.actions), .later("quantities", \.quantities), .key("error", \.fault),
-    .key("expectation", \.expectation), .sparse("assumes", \.fixedInputs),
+    .key("expectation", \.expectation), .sparse("assumes", \.fixedInputs), .sparse("links", \.links),
   ]
 
   public var json: JSON { Self.keys.json(of: self) }

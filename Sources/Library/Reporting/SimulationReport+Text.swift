@@ -49,6 +49,7 @@ extension SimulationReport {
   /// Further remarks: unmet expectations, and the goals and actions that no walk reached.
   public func remarks(_ style: Style) -> [String] {
     var remarks = expectation.mismatches.map { verdict == .inconclusive ? style.yellow($0) : style.red($0) }
+    remarks += links.lines(style)
     guard verdict == .inconclusive else { return remarks }
     for property in properties where property.kind == .sometimes && property.walks == 0 {
       remarks.append(style.yellow("no walk reached \"\(property.name)\""))

@@ -37,6 +37,7 @@ public struct SimulationReport: Equatable, Sendable {
   public var expectation: Report.Expectation = .blank
   package var quantities: [Quantity] = []
   package var fixedInputs: [FixedInput] = []
+  package var links: [InferredLinks] = []
 
   public struct Property: Equatable, Sendable {
     public var name: String = ""
@@ -99,7 +100,7 @@ extension SimulationReport {
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, walks: $0.walks,
-        trace: $0.trace.map { Report.Trace($0) }, file: $0.location?.companion(of: specification))
+        trace: $0.trace.map { Report.Trace(counterexample: $0) }, file: $0.location?.companion(of: specification))
     }
     actions = result.actions.filter { !$0.isImplicit }.map {
       Action(
@@ -110,7 +111,7 @@ extension SimulationReport {
       let location = $0.location ?? $0.action.map { result.actions[$0].location }
       return Report.Fault(
         message: $0.messageWithField, place: $0.place, line: location?.line, frames: $0.fault.frames,
-        trace: $0.trace.map { Report.Trace($0) }, file: location?.companion(of: specification))
+        trace: $0.trace.map { Report.Trace(counterexample: $0) }, file: location?.companion(of: specification))
     }
   }
 

@@ -70,7 +70,7 @@ package final class Campaign {
 
     if let text = options.replay { replay(text) } else { try explore() }
     report.add(sessions, of: system, graph, isMapped: mapping != nil, isReplay: options.replay != nil)
-    report.notes += system.fixedInputs.notes
+    report.notes += system.fixedInputs.notes + system.presentation.links.map(\.text)
 
     if failure == nil, options.replay == nil, !isInterrupted() { repeatAWalk() }
     if failure == nil { finishDrivers() }

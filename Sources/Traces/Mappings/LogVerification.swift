@@ -96,7 +96,7 @@ package final class LogVerification {
     draft = VerificationReport(
       specification: specification, mapping: request.mapping, logs: request.log.names, verdict: .accepted,
       strategy: "breadth")
-    draft.notes = system.fixedInputs.notes
+    draft.notes = system.fixedInputs.notes + system.presentation.links.map(\.text)
 
     var system = system
     if let states = interpreter.initialStates(system.layout) {

@@ -9,7 +9,23 @@ import DistCheckReporting
 ///
 /// The first line may describe the initial state: `{"initial": {"phase[0]": "working"}}`.
 package final class NativeLog: LogInterpreter {
+  /// Reads the parts of states. A system is large, so the events share this object instead of copying it.
+  private final class StateParts {
+    let system: TransitionSystem
+
+    init(_ system: TransitionSystem) { self.system = system }
+
+    func value(at path: String, in state: UnsafeRawPointer) -> Value {
+      system.layout.value(at: state).parts().first { $0.path == path }?.value ?? .name("")
+    }
+
+    func has(_ text: String, at path: String, in state: UnsafeRawPointer) -> Bool {
+      Releases.text(text, describes: value(at: path, in: state), of: system)
+    }
+  }
+
   private let system: TransitionSystem
+  private let stateParts: StateParts
   private var numbers: [String: Int] = [:]
   /// For each finite parameter type, the ordinals of its values, keyed by their JSON text.
   private var ordinals: [ObjectIdentifier: [String: Int]] = [:]
@@ -21,6 +37,7 @@ package final class NativeLog: LogInterpreter {
 
   package init(_ system: TransitionSystem) {
     self.system = system
+    stateParts = StateParts(system)
     for (index, action) in system.actions.enumerated() { numbers[action.name] = index }
     let parts = system.layout.value(at: system.initialStates[0]).parts()
     paths = Set(parts.map(\.path))
@@ -120,16 +137,13 @@ package final class NativeLog: LogInterpreter {
           || absent.contains(where: path.hasPrefix)
       else { throw value.error("the state has no field \"\(path)\"") }
       let text = try value.string
-      let layout = system.layout
-      func part(_ state: UnsafeRawPointer) -> String {
-        layout.value(at: state).lines().first { $0.path == path }?.text ?? ""
-      }
       event.observation.fields.append(
-        StateField(name: path, isBefore: isBefore) { question in
+        StateField(name: path, isBefore: isBefore) { [stateParts] question in
           switch question {
-          case .agreement(let before, let after): .agrees(part(isBefore ? before : after) == text)
+          case .agreement(let before, let after): .agrees(stateParts.has(text, at: path, in: isBefore ? before : after))
           case .logged: .text(text)
-          case .specified(let before, let after): .text(part(isBefore ? before : after))
+          case .specified(let before, let after):
+            .text(stateParts.value(at: path, in: isBefore ? before : after).description)
           }
         })
     }

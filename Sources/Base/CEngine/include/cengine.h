@@ -159,6 +159,17 @@ static inline const ce_type_entry *ce_find_type(const void *type) {
 /// finds the entry also sees the flags.
 void ce_add_type(const void *type, const void *blanks, uint32_t flags);
 
+// MARK: Links
+
+/// What comparing the addresses of two messages gives on this thread, whatever they are; see `LinkOverride`.
+enum { CE_NO_LINK_OVERRIDE = 1 };
+int ce_link_override(void);
+void ce_set_link_override(int comparison);
+
+/// Whether some thread has an override. The bits above the CE_SOME_* flags count these threads, so that a search
+/// neither calls a function nor loads another variable.
+static inline bool ce_has_link_overrides(void) { return ce_known_blanks() >= 256; }
+
 // MARK: Processors
 
 /// How many processors this process may use.

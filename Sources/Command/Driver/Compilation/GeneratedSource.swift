@@ -173,7 +173,9 @@ enum GeneratedSource {
       importsPackage || has("_modify", "didSet", "willSet", "@propertyWrapper", "dynamicMember")
       || file.sources.contains { hasSetter($0.source) }
     let checks = "hasSetters: \(hasSetters), asksForLines: \(has("isAt", "(at:"))"
+    let links = has("link") ? LinkMembers(in: file.sources.map(\.source)).literal : nil
     return "SpecificationProgram.declare(\(calls)); SpecificationProgram.declare(\(checks))"
+      + (links.map { "; SpecificationProgram.declare(links: \($0))" } ?? "")
       + hiddenInputs(of: file, importsPackage: importsPackage)
   }
 

@@ -119,6 +119,11 @@ extension FileResults {
       .map { "In \(names($0.models)), there is a \($0.text)." }
   }
 
+  /// A line for each network whose links come from field names.
+  var links: [String] { collect { $0.facts.links.map(\.text) }.map(\.text) }
+
+  var sharedLinks: [String] { collect(\.facts.links.warnings).map { "In \(names($0.models)), \($0.text)." } }
+
   /// Lines that list the behaviours missing from the models in which all properties hold.
   var omissions: [String] {
     let lines = collect(\.omissions).map { "  \($0)\($1.count < holding.count ? ", in \(names($1))" : "")" }

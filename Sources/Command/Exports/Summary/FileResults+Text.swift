@@ -26,11 +26,12 @@ extension FileResults {
 
     var remarks = paragraph(anyMessages) + bounds.flatMap { paragraph([$0.text]) }
     remarks += paragraph(star + limits + (isShortened ? budgets + assumptions : []) + ignoredDeadlocks, style.yellow)
-    remarks += paragraph(hiddenDeadlocks, style.yellow)
+    remarks += paragraph(hiddenDeadlocks, style.yellow) + sharedLinks.flatMap { paragraph([$0], style.yellow) }
     remarks += paragraph(
       (bounds.isEmpty ? [] : ["Nothing \(anyMessages.isEmpty ? "" : "else ")is known beyond these bounds."]) + options)
     remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
-    remarks += (omissions + specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(style.dim)
+    remarks += (links + omissions + specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(
+      style.dim)
 
     let parts = [
       "\(path.visible()): \(outcome)".wrapped(to: columns).map(style.heading),
@@ -70,6 +71,7 @@ extension FileResults {
     let open = properties.count { $0.mark == .unsettled } - unevaluated
     let hasNoDeadlock = holding.isEmpty && properties.contains { $0.rank == .deadlock && $0.mark == .holds }
     let mark = models.contains { $0.mark == .unsettled } ? Mark.unsettled : .holds
+    let inferred = models.flatMap { $0.report?.facts.links ?? [] }
 
     let parts: [(count: Int, text: String)] = [
       (isOfSafetyOnly ? 1 : 0, "safety only"),
@@ -77,7 +79,7 @@ extension FileResults {
       (hasNoDeadlock ? 1 : 0, "no deadlock\(star)"), (vacuous, "\(vacuous) only trivially"),
       (open, "\(open) not fully checked"),
       (unevaluated, "\(counted(unevaluated, "property", "properties")) never evaluated"),
-      (hiddenDeadlocks.count, HiddenDeadlock.title),
+      (hiddenDeadlocks.count, HiddenDeadlock.title), (inferred.count, inferred.shortWarning ?? "links by from and to"),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
       (broken, "\(broken) broken on purpose"),
     ]

@@ -13,6 +13,9 @@ extension TransitionSystem {
     /// The `.fifo` networks whose messages keep their order by sender and receiver, without declaring `link`. Up to
     /// 0.4.2, each of these networks kept all its messages in one order.
     package var addressedNetworks: [DeclaredNetwork] = []
+    /// The order in which the messages of each initial state were sent to these networks. The list may be empty if no
+    /// initial state has several messages in one network.
+    package var sendingOrders: [SendingOrder] = []
   }
 }
 

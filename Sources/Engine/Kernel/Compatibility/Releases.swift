@@ -11,6 +11,8 @@ protocol ReleaseAdapter: Sendable {
   func translated(_ path: Path, in system: TransitionSystem) throws(ReplayFailure) -> Path?
   /// Whether a lasso that was fair in this release may be unfair in today's system.
   func mayHaveUnfairLassos(in system: TransitionSystem) -> Bool
+  /// Whether this release could write the text for a part of a state, in a log of `distcheck log`.
+  func wrote(_ text: String, for value: Value, of system: TransitionSystem) -> Bool
 
   /// The word that all later releases add to a checkpoint's erasure note, to say that they have corrected this release.
   var correctionMark: String? { get }
@@ -25,6 +27,7 @@ extension ReleaseAdapter {
   func recognizes(_ fingerprint: UInt32, of system: TransitionSystem) -> Bool { false }
   func translated(_ path: Path, in system: TransitionSystem) throws(ReplayFailure) -> Path? { nil }
   func mayHaveUnfairLassos(in system: TransitionSystem) -> Bool { false }
+  func wrote(_ text: String, for value: Value, of system: TransitionSystem) -> Bool { false }
   var correctionMark: String? { nil }
   func missedSteps(of system: TransitionSystem, in checkpoint: StoredCheckpoint) throws(FileError) -> Bool { false }
   func resumable(_ system: TransitionSystem) -> TransitionSystem? { nil }
@@ -78,6 +81,11 @@ package enum Releases {
   /// Whether the lasso of a token that the system accepts may be unfair, because an earlier release has printed it.
   package static func mayHaveUnfairLassos(in system: TransitionSystem) -> Bool {
     adapters.contains { $0.mayHaveUnfairLassos(in: system) }
+  }
+
+  /// Whether the text in a log describes a part of a state, as it is written today or was by an earlier release.
+  package static func text(_ text: String, describes value: Value, of system: TransitionSystem) -> Bool {
+    text == value.description || adapters.contains { $0.wrote(text, for: value, of: system) }
   }
 
   /// The words that end the erasure note of a new checkpoint.

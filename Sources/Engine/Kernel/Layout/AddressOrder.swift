@@ -50,6 +50,25 @@ package struct AddressOrder {
     self.forms = .init(start: .copying(forms), count: forms.count)
   }
 
+  /// The key of a message, if a reply to it would have the same key. That is so if the message has no sender, or if its
+  /// sender equals its receiver.
+  func keyOfBothDirections(_ message: UnsafeRawPointer) -> [UInt64]? {
+    let types = word(0, of: message)
+    guard types != 0, types >> 32 == 0 || types >> 32 == types & 0xFFFF_FFFF,
+      let form = forms.first(where: { $0.words[0].bits == types })
+    else { return nil }
+
+    let key = (0..<wordCount).map { word($0, of: message) }
+    if types >> 32 == 0 { return key }
+    let length = (1..<wordCount).count { form.words[$0].width != 0 } / 2
+    return (0..<length).allSatisfy { key[1 + $0] == key[1 + length + $0] } ? key : nil
+  }
+
+  /// Whether `keyOfBothDirections` can give a key.
+  var mayJoinDirections: Bool {
+    forms.contains { [0, $0.words[0].bits & 0xFFFF_FFFF].contains($0.words[0].bits >> 32) }
+  }
+
   private static func words(of field: Layout.Field) -> [Word] {
     var words: [Word] = []
     for (index, bits) in Packing.significantBits(field.layout).enumerated() {

@@ -22,6 +22,23 @@ package struct DeclaredNetwork {
     return answer
   }
 
+  /// Converts the messages of each network in a state, in the order of their slots. A network without order has none.
+  func messages<Result>(in state: [UInt64], _ convert: (UnsafeRawPointer) -> Result?) -> [[Result]] {
+    state.withUnsafeBytes { bytes in
+      lists(bytes.baseAddress!).map { start in
+        guard list.links?.keepsOrder(start) == true else { return [] }
+        return (0..<list.count(at: start)).compactMap { convert(start + list.offset(of: $0)) }
+      }
+    }
+  }
+
+  func values(in state: [UInt64]) -> [[Value]] { messages(in: state) { list.element.value(at: $0) } }
+
+  /// Whether a state has an order of sending that its slots may not show.
+  func hasSeveralMessages(in state: [UInt64]) -> Bool {
+    messages(in: state) { $0 }.contains { $0.count > 1 }
+  }
+
   package static func all(in state: Layout) -> [DeclaredNetwork] {
     all(in: state, name: nil, enclosing: []) { [$0] }
   }

@@ -59,6 +59,7 @@ extension Layout {
     package let addressOrder: () -> AddressOrder?
     /// Whether the type of the messages declares `link`, which takes precedence over their addresses.
     package let declaresLink: () -> Bool
+    package let messageType: Any.Type?
 
     /// The `link` of a message that does not declare it. It is small enough for arithmetic, and unlikely as a number
     /// that a specification chooses.
@@ -67,17 +68,18 @@ extension Layout {
 
     public convenience init(keepsOrder: @escaping (UnsafeRawPointer) -> Bool, link: @escaping (UnsafeRawPointer) -> Int)
     {
-      self.init(keepsOrder: keepsOrder, link: link, addressOrder: { nil }, declaresLink: { true })
+      self.init(keepsOrder: keepsOrder, link: link, addressOrder: { nil }, declaresLink: { true }, messageType: nil)
     }
 
     package init(
       keepsOrder: @escaping (UnsafeRawPointer) -> Bool, link: @escaping (UnsafeRawPointer) -> Int,
-      addressOrder: @escaping () -> AddressOrder?, declaresLink: @escaping () -> Bool
+      addressOrder: @escaping () -> AddressOrder?, declaresLink: @escaping () -> Bool, messageType: Any.Type?
     ) {
       self.keepsOrder = keepsOrder
       self.link = link
       self.addressOrder = addressOrder
       self.declaresLink = declaresLink
+      self.messageType = messageType
     }
 
     /// Compares the links of two messages, as the network does. The result is negative if the left one comes first.

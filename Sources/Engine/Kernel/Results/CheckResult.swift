@@ -202,6 +202,7 @@ extension CheckResult {
     facts.start = system.start
     facts.fixedInputs = system.fixedInputs
     facts.lemmas = system.lemmas
+    facts.links = system.presentation.links
     facts.unselected = system.unselected
     remarks = system.presentation.remarks
     omissions = system.presentation.omissions

@@ -30,6 +30,8 @@ package struct SearchFacts: Equatable, Sendable {
   /// Explanations of why the search gave up merging steps or covering states.
   package var callNotes: [String] = []
   package var ghosts: [GhostField] = []
+  /// The `.fifo` networks whose links come from field names.
+  package var links: [InferredLinks] = []
   package var lemmas: [String] = []
   /// The properties that the specification declares, and the model does not check.
   package var unselected: [String] = []

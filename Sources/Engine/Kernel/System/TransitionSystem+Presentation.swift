@@ -18,6 +18,7 @@ extension TransitionSystem {
     /// Remarks for the report about parts of the specification that have no effect, or an unexpected one.
     package var remarks: [(location: SourceLocation, text: String)] = []
     package var omissions: [Omission] = []
+    package var links: [InferredLinks] = []
     package var prefixes: UniquePrefixes = UniquePrefixes([])
     package var views: [StateView] = []
     /// Recomputes the states of an execution with counters that keep growing instead of being renumbered. Returns nil

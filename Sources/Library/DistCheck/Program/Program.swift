@@ -20,6 +20,7 @@ struct Program {
 
     channel.send(.began(.models))
     SpecificationProgram.mutant = task.subject?.mutant ?? 0
+    if case .replay = task { UnusedLink.isRefused = false }
     if ProgramTraits.hasGlobals { GlobalVariables.record() }
     switch task {
     case .digest(let subject, let stepLimit):

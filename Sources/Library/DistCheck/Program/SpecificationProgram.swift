@@ -106,6 +106,9 @@ public enum SpecificationProgram {
     SourceTraits.asksForLines = asksForLines
   }
 
+  /// Declares which types have a member named `link`, and whether that member is a property of type `Int`.
+  public static func declare(links: [String: Bool]) { UnusedLink.declarations = links }
+
   /// Declares that the specification's source uses sets or dictionaries, so that searches test their iteration order.
   public static func declareHashTables(includingGlobal: Bool) {
     ProgramTraits.hasHashTables = true

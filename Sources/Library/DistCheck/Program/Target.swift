@@ -88,6 +88,7 @@ struct Target {
     var started = system
     started.initialStates = [system.canonical(execution.state)]
     started.start = subject.start
+    started.compatibility.sendingOrders = system.sendingOrders(for: started.initialStates[0], after: execution.path)
     ignoringTraps {
       started.presentation.earlierSteps = (try? Trace(execution.path, of: system))?.steps.dropFirst().map(\.title) ?? []
     }

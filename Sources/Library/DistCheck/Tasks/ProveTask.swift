@@ -80,7 +80,7 @@ struct ProveTask: ModelTask {
       idleActions: result.idleActions, steps: result.steps, questions: result.questions, seconds: seconds())
     report.listPropertiesLeftOut(among: declaredNames(whole))
     report.found = result.found
-    report.notes = result.notes + notes
+    report.notes = result.notes + notes + system.presentation.links.map(\.text)
     report.assumptions = system.assumptions
     report.stopReason = result.isStopped ? Self.stopReason : nil
     report.failures = result.failures.map { "\($0.action): \($0.message)\($0.line.map { " (line \($0))" } ?? "")" }

@@ -39,7 +39,8 @@ struct ReplayTask: ModelTask {
       }
     }
 
-    var event = Event.Replay(trace: Report.Trace(replay.trace), violated: replay.violated, fault: replay.fault?.message)
+    var event = Event.Replay(
+      trace: Report.Trace(counterexample: replay.trace), violated: replay.violated, fault: replay.fault?.message)
     event.frames = replay.fault?.frames ?? []
     channel.send(.replayed(event))
   }

@@ -66,6 +66,8 @@ struct SimulateTask: ModelTask {
       expectation: Report.Expectation(
         outcome: model.expectation.outcome.description, mismatches: expectation.mismatches(result)))
     report.fixedInputs = system.fixedInputs
+    let isStopped = result.fault != nil || result.stopReason == .interrupt
+    report.links = system.inferredLinks(afterTaking: isStopped ? 0 : result.checkedStates, walks: true)
     if result.fault == nil {
       report.quantities = try estimates(timeout: timeout.map { $0 * 2 / 3 })
     }

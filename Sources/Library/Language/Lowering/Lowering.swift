@@ -211,7 +211,15 @@ extension TransitionSystem {
     }
     self.unlistedConstants = unlistedConstants(known)
     presentation.omissions = Omissions(of: programs).all
-    examineLinks()
+    try examineLinks()
+    recordSendingOrders {
+      FixedRandomNumbers.restart()
+      return initial().map { value in
+        var state = programs.roles.reduce(into: declaredLayout.words(of: value)) { $1.start(&$0, bridge) }
+        state.withUnsafeMutableBytes { normalization.renumber?($0.baseAddress!) }
+        return state
+      }
+    }
     reductions.lateRequests = LateRequests(programs)
     if programs.services.contains(where: { !$0.calls.isEmpty }) {
       reductions.makeCallReduction = { [normalizer = normalization.normalizer] in

@@ -11,7 +11,7 @@ extension Network {
     let first = left.link
     let second = right.link
     if first != second { return first < second ? -1 : 1 }
-    guard first == Layout.Links.byAddress, Addresses<Message>.exist, !transport.ignoresAddresses else { return 0 }
+    guard first == Layout.Links.byAddress, Addresses<Message>.exist else { return 0 }
     return Addresses<Message>.compare(left, right)
   }
 
@@ -21,7 +21,7 @@ extension Network {
   static func links(transportAt distance: Int) -> Layout.Links {
     Layout.Links(
       keepsOrder: { ($0 + distance).load(as: Transport.self).isFIFO }, link: { loadImage($0, as: Message.self).link },
-      addressOrder: { Addresses<Message>.order?.pointee }, declaresLink: { declaresLink })
+      addressOrder: { Addresses<Message>.order?.pointee }, declaresLink: { declaresLink }, messageType: Message.self)
   }
 
   /// Whether the message type implements `link`. Swift cannot tell, so this asks a made-up message. Only the user's own
@@ -58,6 +58,7 @@ enum Addresses<Message> {
   @inlinable @inline(never)
   static func compare(_ left: Message, _ right: Message) -> Int {
     guard let order else { return 0 }
+    if _slowPath(ce_has_link_overrides()), ce_link_override() != CE_NO_LINK_OVERRIDE { return Int(ce_link_override()) }
     guard _isPOD(Message.self) else {
       return withImage(of: left) { left in withImage(of: right) { order.pointee.compare(left, $0) } }
     }

@@ -53,10 +53,6 @@ public struct Transport: BitwiseCopyable, Equatable {
   @inlinable
   var isSealed: Bool { raw & 16 != 0 }
 
-  /// Whether messages share one order whatever their addresses. Only `SingleOrderPath` sets this, to read old tokens.
-  @inlinable
-  var ignoresAddresses: Bool { raw & 240 == 32 }
-
   /// Raises a `Signal` if the transport is sealed.
   @inlinable
   func allowLooking() { if isSealed { raiseSignal(.networkRead) } }

@@ -176,7 +176,7 @@ public final class TextRecorder: Recorder {
   ) {
     write(lines(of: trace), indent: 6)
     if let fault { show(fault, of: file) }
-    say(trace.reasons + (trace.simplicity.map { [style.dim($0.text)] } ?? []) + remarks, indent: 4)
+    say(trace.explanation + (trace.simplicity.map { [style.dim($0.text)] } ?? []) + remarks, indent: 4)
     if let command = context.replayCommand { write("    \(trace.replayLine(command))") }
 
     for hint in hints {
@@ -241,6 +241,7 @@ public final class TextRecorder: Recorder {
     write(lines(of: replay.trace), indent: 6)
     for name in replay.violated { write(name == "deadlock" ? "    deadlock" : "    violates \"\(name)\"") }
     write(replay.trace.reasons, indent: 4)
+    if let overtaking = replay.trace.overtaking { say([overtaking], indent: 4) }
     if let fault = replay.fault { write("    fails: \(fault)\(replay.faultLocation.map { " (\($0))" } ?? "")") }
   }
 
@@ -250,6 +251,7 @@ public final class TextRecorder: Recorder {
     var verdict = report.finding + report.inEnvironment + report.facts.fixedInputs.clause
     if !report.expectation.isMet { verdict += " (unexpected)" }
     if report.specificationRemarks.hiddenDeadlock != nil { verdict += " (\(HiddenDeadlock.title))" }
+    if let warning = report.facts.links.shortWarning { verdict += " (\(warning))" }
     if let row = sweep?.rows.count { sweep?.quantities[row] = report.quantities.filter { $0.verdict != .leftOut } }
     sweep?.rows.append(
       context.values.map(\.value) + [

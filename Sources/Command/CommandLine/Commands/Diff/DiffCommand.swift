@@ -80,7 +80,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
   private func counterexample(of report: Report, in version: ModelVersion) -> [String]? {
     guard let trace = report.counterexample else { return nil }
     let lines = trace.text(Terminal.outputStyle, columns: Terminal.columns - 4)
-    return ["\(report.finding) in \(version.name):"] + (lines + trace.reasons).map { "  \($0)" }
+    return ["\(report.finding) in \(version.name):"] + (lines + trace.explanation).map { "  \($0)" }
   }
 
   /// Describes how the states and steps of the two versions differ. Returns nil if there are too many states.

@@ -1,0 +1,278 @@
+import DistCheckKernel
+import DistCheckReporting
+@testable import DistCheckSearch
+import DistCheckSwift
+import TestSupport
+import Testing
+
+/// What a report says about links that come from the fields `from` and `to`.
+@Suite(.timed) struct InferredLinkTests {
+  struct Letter: NetworkMessage {
+    var from: Int
+    var to: Int
+    var text: String = ""
+  }
+
+  private func report(_ system: TransitionSystem) -> Report {
+    Report(Checker(system).check(), specification: "", model: "", expectation: .blank)
+  }
+
+  private func links<Field>(_ field: Field) throws -> [String] {
+    try report(Machine(Holder(field: field)) { Action("idle") { _ in } }.lowered()).remarks(.plain)
+      .filter { $0.hasPrefix("links") }
+  }
+
+  // MARK: The line
+
+  @Test func oneLineSaysWhatTheLinksAre() throws {
+    enum Wrapped: NetworkMessage { case letter(Letter) }
+    enum Mixed: NetworkMessage {
+      case ask(from: String, to: String)
+      case grant(to: Int), revoke(to: Int)
+      case stop
+    }
+    struct Order: NetworkMessage { var to: Member }
+
+    let pairs = "one for each pair of the fields from and to"
+    #expect(try links(Network<2, Letter>(.fifo)) == ["links of field: \(pairs)"])
+    #expect(try links(["a": [UnboundedNetwork<Wrapped>(.fifo.losing)]]) == ["links of field: \(pairs)"])
+    #expect(try links([Network<2, Letter>]()) == ["links of field, if it is .fifo: \(pairs)"])
+    #expect(try links(Member.Map(Network<2, Order>(.fifo))) == ["links of field: one for each value of the field to"])
+    #expect(
+      try links(Network<2, Mixed>(.fifo)) == [
+        "links of field: \(pairs); one for each value of the field to in grant, revoke; one for all other messages"
+      ])
+  }
+
+  @Test func linksThatAreNotInferredGetNoLine() throws {
+    struct Declared: NetworkMessage {
+      var from: Int
+      var to: Int
+      var link: Int { to }
+    }
+    #expect(try links(Network<2, Letter>(.unordered)).isEmpty)
+    #expect(try links(Network<2, Declared>(.fifo)).isEmpty)
+    #expect(try links(Network<2, Packet<Member, Bool>>(.fifo)).isEmpty)
+  }
+
+  // MARK: A link of another type
+
+  @Test func aStoredLinkOfAnotherTypeIsRefusedOnlyWhereItMatters() throws {
+    struct Topical: NetworkMessage { var link: String }
+    struct Narrow: NetworkMessage { var from: Int, to: Int, link: UInt8 }
+    struct Numbered: NetworkMessage { var from: Int, to: Int, link: Int }
+
+    let error = #expect(throws: SpecificationError.self) { try links([Network<2, Topical>(.fifo)]) }
+    #expect(error?.description.hasPrefix("State.field: a .fifo network cannot use Topical.link") == true)
+    #expect(throws: SpecificationError.self) { try links(Network<2, Narrow>(.fifo)) }
+    #expect(try links(Network<2, Topical>(.unordered)).isEmpty)
+    #expect(try links(Network<2, Numbered>(.fifo)).isEmpty)
+    #expect(
+      try links(Network<2, Topical>?.none)
+        == ["links of field, if it is .fifo: one for all messages; the link in Topical is not used"])
+  }
+
+  @Test func aLinkInAPayloadIsReportedAsUnused() throws {
+    struct Frame { var link: Int, size: Int }
+    enum Labelled: NetworkMessage { case up, down(from: Int, to: Int, link: String) }
+    enum Framed: NetworkMessage { case frame(Frame) }
+    #expect(try links(Network<2, Labelled>(.fifo)).first?.hasSuffix("; the link in down is not used") == true)
+    #expect(
+      try links(Network<2, Framed>(.fifo)) == ["links of field: one for all messages; the link in Frame is not used"])
+  }
+
+  // MARK: Requests and replies
+
+  struct Exchange {
+    var clock: Int = 0
+    var sent: Int = 0
+    var pending: Int = 0
+    var network: Network<4, Letter> = Network(.fifo)
+  }
+
+  enum Answer { case atOnce, later, never }
+
+  /// Client 0 sends two different requests, once the clock has reached `start`.
+  private func exchange(server: Int, _ answer: Answer, start: Int = 0) throws -> Report {
+    try report(
+      Machine(Exchange()) {
+        Action("tick") { s in
+          s.clock < start
+        } then: { s in
+          s.clock += 1
+        }
+        for (number, text) in ["get", "put"].enumerated() {
+          Action(text) { s in
+            s.clock == start && s.sent == number
+          } then: { s in
+            s.sent += 1
+            s.network.send(Letter(from: 0, to: server, text: text))
+          }
+        }
+        Action("take", receiving: \.network) { s, letter in
+          guard letter.text != "ok" else { return }
+          if answer == .atOnce { s.network.send(Letter(from: server, to: 0, text: "ok")) }
+          if answer == .later { s.pending += 1 }
+        }
+        Action("answer") { s in
+          s.pending > 0
+        } then: { s in
+          s.pending -= 1
+          s.network.send(Letter(from: server, to: 0, text: "ok"))
+        }
+      }.lowered())
+  }
+
+  @Test(arguments: [Answer.atOnce, .later]) func aRequestAndItsReplyOnOneLinkGetAWarning(answer: Answer) throws {
+    let shared = try exchange(server: 0, answer)
+    let warning = try #require(shared.published["links"].array.first?["warning"].string)
+    #expect(
+      warning.hasPrefix(#"(from: 0, to: 0, text: "get") and its reply (from: 0, to: 0, text: "ok") share a link"#))
+    #expect(shared.remarks(.plain).contains(warning))
+    #expect(Report(shared.json)?.facts.links == shared.facts.links)
+    #expect(try exchange(server: 1, answer).facts.links.map(\.warning) == [nil])
+  }
+
+  @Test func requestsWithoutRepliesGetNoWarning() throws {
+    #expect(try exchange(server: 0, .never).facts.links.map(\.warning) == [nil])
+  }
+
+  @Test func aSharedLinkIsFoundAfterManySteps() throws {
+    #expect(try exchange(server: 0, .atOnce, start: 100).facts.links.warnings.count == 1)
+  }
+
+  @Test func theTypesOfTheAddressesDecideWhetherALinkIsShared() throws {
+    typealias Client = ID<Clients, 1>
+    typealias Server = ID<Servers, 1>
+    enum Typed: NetworkMessage { case ask(from: Client, to: Server), tell(from: Server, to: Client) }
+    enum Mailed: NetworkMessage { case ask(to: String), tell(to: String) }
+
+    func warnings<Message: NetworkMessage>(_ request: Message, _ reply: Message) throws -> Int {
+      var network = Network<2, Message>(.fifo)
+      network.send(request)
+      let machine = Machine(Holder(field: network)) {
+        Action("answer", receiving: \.field) { s, _ in s.field.send(reply) }
+      }
+      return try report(machine.lowered()).facts.links.warnings.count
+    }
+    #expect(try warnings(Typed.ask(from: 0, to: 0), .tell(from: 0, to: 0)) == 0)
+    #expect(try warnings(Mailed.ask(to: "a"), .tell(to: "a")) == 1)
+    #expect(try warnings(Mailed.ask(to: "a"), .tell(to: "b")) == 0)
+  }
+
+  // MARK: Overtaking
+
+  enum Command: NetworkMessage { case credit(to: Int), move(from: Int, to: Int) }
+
+  struct Stream {
+    var hasSent: Bool = false
+    var applied: [String] = []
+    var stream: Network<3, Command>
+
+    /// The links sort these messages in another order.
+    mutating func send() {
+      hasSent = true
+      for command in [Command.move(from: 1, to: 0), .credit(to: 1), .credit(to: 0)] { stream.send(command) }
+    }
+  }
+
+  struct Bank: Specification {
+    typealias State = Stream
+    var forbidden: [String] = []
+    var transport: Transport = .fifo
+    var isPreloaded: Bool = false
+
+    var start: Stream {
+      var state = Stream(stream: Network(transport))
+      if isPreloaded { state.send() }
+      return state
+    }
+    var initial: Initial<Stream> { start }
+    var actions: Actions<Stream> {
+      Action("send") { s in
+        !s.hasSent
+      } then: { s in
+        s.send()
+      }
+      On("credit", \.stream, Command.credit) { s, account in s.applied.append("+\(account)") }
+      On("move", \.stream, Command.move) { s, _, _ in s.applied.append("move") }
+      Action("lose", losing: \.stream)
+    }
+    var properties: Properties<Stream> { Always("order") { s in s.applied != forbidden } }
+    func mayStop(_ s: Stream) -> Bool { true }
+  }
+
+  private func overtaking(of forbidden: [String], isPreloaded: Bool, on transport: Transport = .fifo) throws -> String?
+  {
+    let bank = Bank(forbidden: forbidden, transport: transport, isPreloaded: isPreloaded)
+    let trace = try #require(report(bank.lowered()).counterexample)
+    #expect(trace.json["overtaking"].string == trace.overtaking)
+    return trace.overtaking
+  }
+
+  @Test(arguments: [false, true]) func aCounterexampleSaysWhichMessageOvertakes(isPreloaded: Bool) throws {
+    #expect(
+      try overtaking(of: ["move", "+0"], isPreloaded: isPreloaded)
+        == "in step \(isPreloaded ? 3 : 4), credit(to: 0) overtakes credit(to: 1), because their fields from and to put "
+        + "them on different links of stream. If the real system has one queue, declare `var link: Int { 0 }` "
+        + "in Command"
+    )
+    #expect(try overtaking(of: ["move", "+1", "+0"], isPreloaded: isPreloaded) == nil)
+    #expect(try overtaking(of: ["move", "+0"], isPreloaded: isPreloaded, on: .unordered) == nil)
+  }
+
+  @Test func theOrderOfAStoredInitialStateIsNotGuessed() throws {
+    let bank = Bank(forbidden: ["move", "+1", "+0"], isPreloaded: true)
+    var machine = Machine<Stream>()
+    machine.first = [bank.start]
+    machine.steps = { bank.actions }
+    machine.claims = { bank.properties }
+    #expect(try #require(report(machine.lowered()).counterexample).overtaking == nil)
+  }
+
+  @Test func aDuplicateCanOvertake() throws {
+    let sentence = try overtaking(of: ["+0", "+0"], isPreloaded: false, on: .fifo.duplicating)
+    #expect(sentence?.hasPrefix("in step 3, credit(to: 0) overtakes move(from: 1, to: 0)") == true)
+  }
+
+  @Test func aLostMessageOvertakesNothing() throws {
+    let machine = Machine(Stream(stream: Network(.fifo.losing))) {
+      Action("send") { s in
+        !s.hasSent
+      } then: { s in
+        s.send()
+      }
+      Action("lose", losing: \.stream)
+    } claims: {
+      Always("kept") { s in !s.hasSent || s.stream.contains(.credit(to: 0)) }
+    }
+    #expect(try #require(report(machine.lowered()).counterexample).overtaking == nil)
+  }
+
+  @Test(arguments: [("b", true), ("a", false)])
+  func overtakingIsFoundInACollectionOfNetworks(first: String, overtakes: Bool) throws {
+    struct Regions {
+      var networks: [Network<2, Letter>] = []
+      var taken: [String] = []
+    }
+    let machine = Machine(Regions()) {
+      Action("open") { s in
+        s.networks.isEmpty
+      } then: { s in
+        s.networks.append(Network(.fifo))
+        s.networks[0].send(Letter(from: 1, to: 2, text: "a"))
+        s.networks[0].send(Letter(from: 0, to: 2, text: "b"))
+      }
+      Action("take", for: 0..<1, each: { s, _ in s.networks.isEmpty ? Network(.fifo) : s.networks[0] }) {
+        s, _, letter in
+        s.networks[0].remove(letter)
+        s.taken.append(letter.text)
+      }
+    } claims: {
+      Always("first") { s in s.taken != [first] }
+    }
+    let result = try Checker(machine.lowered()).check()
+    #expect(result.verdict == .violated)
+    #expect(result.description.contains(#"(from: 0, to: 2, text: "b") overtakes"#) == overtakes)
+  }
+}
