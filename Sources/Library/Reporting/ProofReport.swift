@@ -218,8 +218,8 @@ extension ProofReport {
       let title =
         property.verdict == .falseInitially
         ? "\(name): it is false in an initial state:" : "\(name): a run violates the property:"
-      return [style.red(title)] + run.text(style, isFull: isFull).map { "  \($0)" }
-        + (property.image?.refusal(style) ?? [])
+      let remarks: [String] = (property.image?.refusal(style) ?? []) + [run.overtaking].compactMap { $0 }
+      return [style.red(title)] + run.text(style, isFull: isFull).map { "  \($0)" } + remarks
         + (property.replayCommand.map { [run.replayLine($0)] } ?? [])
     }
     guard let step = property.step else { return ["\(name): \(property.reason ?? "no answer")"] }

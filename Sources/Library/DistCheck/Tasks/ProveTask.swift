@@ -158,7 +158,7 @@ struct ProveTask: ModelTask {
     var property = ProofReport.Property(
       name: result.name, isStrengthening: result.isStrengthening, verdict: .proved)
     property.isViolated = finding.isViolated
-    property.counterexample = finding.counterexample.map { Report.Trace($0) }
+    property.counterexample = finding.counterexample.map { Report.Trace(counterexample: $0) }
 
     switch result.outcome {
     case .proved: break
