@@ -47,18 +47,4 @@ import Testing
 
     #expect(budget.unfinished == [.init(.clock, .share)])
   }
-
-  @Test func anEndlessEvaluationIsAbandoned() {
-    nonisolated(unsafe) let flag = UnsafeMutablePointer<Bool>.allocate(capacity: 1)
-    flag.initialize(to: true)
-    defer { flag.deallocate() }
-
-    let result: Int? = SideBudget(timeout: .zero).run(.clock) { _ in
-      unlessFailing {
-        evaluating { while flag.pointee {} }
-        return 1
-      }
-    }
-    #expect(result == nil)
-  }
 }

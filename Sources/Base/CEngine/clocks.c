@@ -124,9 +124,10 @@ static int intercept_clock(clockid_t id, struct timespec *result) {
   int64_t shift = isInSetup ? 0 : note_read();
   if (!isInSetup && !current.isFixed) return status;
 
-  bool isWaiting = ++*reads_of_this_evaluation() > mostReads;
-  int64_t time = (isWaiting ? result->tv_sec * BILLION + result->tv_nsec : startingTimes[id]) + shift;
+  int64_t time = startingTimes[id] + shift;
   if (time < 0) time = 0;
+  bool isWaiting = ++*reads_of_this_evaluation() > mostReads;
+  if (isWaiting) time += result->tv_sec * BILLION + result->tv_nsec - startingTimes[id];
   *result = (struct timespec){.tv_sec = time / BILLION, .tv_nsec = time % BILLION};
   return 0;
 }

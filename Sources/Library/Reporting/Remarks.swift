@@ -32,7 +32,7 @@ struct Remarks {
       note("\(report.expectation.phrase), but that property was left out")
     }
 
-    remarks += report.notesOnFixedInputs.map(style.dim)
+    remarks += report.notesOnFixedInputs.map(style.dim) + report.facts.links.lines(style)
     if report.scenario != nil { return remarks + report.facts.unfinishedWork.notes.map(style.dim) }
     if report.verdict == .holds && report.facts.isSymmetrySampled {
       note("symmetry was tested on only a sample of the states, which includes the first steps of every action")

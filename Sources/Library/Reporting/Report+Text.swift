@@ -207,7 +207,8 @@ extension CheckResult: CustomStringConvertible {
     let report = Report(
       self, specification: "", model: "check", allocations: [],
       expectation: .blank, abridgesTraces: true)
-    let summary = [report.headline(.plain), report.counts()] + report.notesOnFixedInputs + remarks.map(\.text) + facts.unfinishedWork.notes
-    return (summary + (report.counterexample?.text(.plain) ?? [])).joined(separator: "\n")
+    let notes = report.notesOnFixedInputs + facts.links.lines(.plain) + remarks.map(\.text) + facts.unfinishedWork.notes
+    let steps = report.counterexample.map { $0.text(.plain) + [$0.overtaking].compactMap { $0 } } ?? []
+    return ([report.headline(.plain), report.counts()] + notes + steps).joined(separator: "\n")
   }
 }

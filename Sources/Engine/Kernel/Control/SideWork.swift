@@ -12,13 +12,14 @@ package enum SideWork: String, Sendable {
   case iterationOrder
   case hashValues
 
+  case sharedLinks
   case growth
   case size
   /// The analysis that `--why-large` asks for.
   case requestedSize
 
   /// Whether a verdict relies on the work. Other work only gives advice, or makes a search faster.
-  package var guardsVerdict: Bool { ![.preparation, .growth, .size, .requestedSize].contains(self) }
+  package var guardsVerdict: Bool { ![.preparation, .sharedLinks, .growth, .size, .requestedSize].contains(self) }
 
   /// Whether the work has to fit into the share of the time that side work gets. Preparation does not, because counts
   /// depend on it, and it is limited by its number of steps.
@@ -34,6 +35,7 @@ package enum SideWork: String, Sendable {
     case .sharedState: "the test for variables outside the state"
     case .iterationOrder: "the test of iteration orders"
     case .hashValues: "the test for dependence on hash values"
+    case .sharedLinks: "the search for a request and a reply on one link"
     case .growth: "the search for a field that grows"
     case .size, .requestedSize: "the analysis of the size"
     }

@@ -19,4 +19,10 @@ extension TransitionSystem {
     }
     return system
   }
+
+  /// Adapts a state of a variant of this system, which may have other hidden fields such as fault counts. Missing
+  /// fields are zero.
+  package func state(from words: [UInt64]) -> [UInt64] {
+    canonical(Array((words + [UInt64](repeating: 0, count: layout.words)).prefix(layout.words)))
+  }
 }

@@ -81,7 +81,7 @@ struct ProveTask: ModelTask {
       idleActions: result.idleActions, steps: result.steps, questions: result.questions, seconds: seconds())
     report.listPropertiesLeftOut(among: declaredNames(whole))
     report.found = result.found
-    report.notes = result.notes + notes
+    report.notes = result.notes + notes + system.presentation.links.map(\.text)
     report.assumptions = system.assumptions
     report.stopReason = result.isStopped ? Self.stopReason : nil
     report.failures = result.failures.map { "\($0.action): \($0.message)\($0.line.map { " (line \($0))" } ?? "")" }
@@ -159,7 +159,7 @@ struct ProveTask: ModelTask {
     var property = ProofReport.Property(
       name: result.name, isStrengthening: result.isStrengthening, verdict: .proved)
     property.isViolated = finding.isViolated
-    property.counterexample = finding.counterexample.map { Report.Trace($0) }
+    property.counterexample = finding.counterexample.map { Report.Trace(counterexample: $0) }
 
     switch result.outcome {
     case .proved: break

@@ -126,14 +126,6 @@ struct StateSample {
   }
 }
 
-extension TransitionSystem {
-  /// Adapts a state of a variant of this system, which may have other hidden fields such as fault counts. Missing
-  /// fields are zero.
-  fileprivate func state(from words: [UInt64]) -> [UInt64] {
-    canonical((words + [UInt64](repeating: 0, count: layout.words)).prefix(layout.words).map(\.self))
-  }
-}
-
 func interleaved<Element>(_ lists: [[Element]]) -> [Element] {
   let longest: Int = lists.map(\.count).max() ?? 0
   var elements: [Element] = []
