@@ -10,6 +10,9 @@ import Testing
   ])
   func similarCodeIsNoUse(code: String) { #expect(!HashTableUse.occurs(in: "func f() { \(code) }")) }
 
-  @Test(arguments: ["Set(a)", "Swift.Set(a)", "let d = [\"a\": 1]", "for x in [1: 2] {}", "f([Int: Int?]())", "let limits = [0: 1]", "let faults = [0: 1]", "f(limits: [0: 1])", "func draw(_ odds: [Int: Int]) {}", "draw(f([0: 1]))"])
+  @Test(arguments: [
+    "Set(a)", "Swift.Set(a)", "let d = [\"a\": 1]", "for x in [1: 2] {}", "f([Int: Int?]())", "let limits = [0: 1]",
+    "let faults = [0: 1]", "f(limits: [0: 1])", "func draw(_ odds: [Int: Int]) {}", "draw(f([0: 1]))",
+  ])
   func aTemporaryIsFound(code: String) { #expect(HashTableUse.occurs(in: "let n = 1; func f() { \(code) }")) }
 }

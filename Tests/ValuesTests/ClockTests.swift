@@ -33,7 +33,11 @@ import Testing
     @Test(arguments: Reader.allCases) func aDeadlineIsRefused(reader: Reader) throws {
       let deadline = reader.seconds + 3_600
       let machine = Machine(Holder(field: false)) {
-        Action("expire") { _ in reader.seconds > deadline } then: { s in s.field = true }
+        Action("expire") { _ in
+          reader.seconds > deadline
+        } then: { s in
+          s.field = true
+        }
       }
       let fault = try #require(try check(machine).fault)
 
@@ -58,8 +62,15 @@ import Testing
     @Test(arguments: [false, true]) func aLateReadIsFound(isInProperty: Bool) throws {
       let deadline = Date() + 3_600
       let machine = Machine(Holder(field: 0)) {
-        Action("count", for: 0..<8) { s, _ in s.field < 3_000 } then: { s, _ in s.field += 1 }
-        Action("expire") { s in !isInProperty && s.field == 2_900 && Date() > deadline } then: { _ in }
+        Action("count", for: 0..<8) { s, _ in
+          s.field < 3_000
+        } then: { s, _ in
+          s.field += 1
+        }
+        Action("expire") { s in
+          !isInProperty && s.field == 2_900 && Date() > deadline
+        } then: { _ in
+        }
       } claims: {
         Always("in time") { s in !isInProperty || s.field != 2_900 || Date() < deadline }
       }
@@ -93,7 +104,11 @@ import Testing
       }
 
       var actions: Actions<State> {
-        Action("tick") { s in s.ticks.count < 3 } then: { s in s.ticks.append(Self.origin + Double(s.ticks.count)) }
+        Action("tick") { s in
+          s.ticks.count < 3
+        } then: { s in
+          s.ticks.append(Self.origin + Double(s.ticks.count))
+        }
       }
       func mayStop(_ s: State) -> Bool { true }
     }

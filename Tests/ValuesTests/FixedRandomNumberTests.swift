@@ -109,7 +109,11 @@ import Testing
 
     @Test(arguments: [false, true]) func equalUUIDsAreNeverUnnoticed(isViolated: Bool) throws {
       let machine = Machine(Holder(field: [UUID]())) {
-        Action("request") { s in s.field.count < 2 } then: { s in s.field.append(UUID()) }
+        Action("request") { s in
+          s.field.count < 2
+        } then: { s in
+          s.field.append(UUID())
+        }
       } claims: {
         Always("different") { s in !isViolated || Set(s.field).count == s.field.count }
       }

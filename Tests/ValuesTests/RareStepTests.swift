@@ -45,10 +45,26 @@ import Testing
     }
 
     var actions: Actions<State> {
-      Action("Read") { s in s.reads < 21 } then: { s in s.reads += 1 }
-      Action("Write") { s in s.writes < 21 } then: { s in s.writes += 1 }
-      Action("Scan") { s in s.scans < 21 } then: { s in s.scans += 1 }
-      Action("Failover") { s in !isMessage && isDue(s) } then: { s in failOver(&s) }
+      Action("Read") { s in
+        s.reads < 21
+      } then: { s in
+        s.reads += 1
+      }
+      Action("Write") { s in
+        s.writes < 21
+      } then: { s in
+        s.writes += 1
+      }
+      Action("Scan") { s in
+        s.scans < 21
+      } then: { s in
+        s.scans += 1
+      }
+      Action("Failover") { s in
+        !isMessage && isDue(s)
+      } then: { s in
+        failOver(&s)
+      }
       Action("Receive", receiving: \.network) { s, message in
         if case .takeOver = message { isDue(s) } else { true }
       } then: { s, message in
@@ -102,7 +118,8 @@ import Testing
     expectAsymmetry(result, in: "action Failover")
   }
 
-  @Test(.needs(.fullSize), arguments: [ShortcutUse.never, .always]) func aRareMessageIsFound(cache: ShortcutUse) throws {
+  @Test(.needs(.fullSize), arguments: [ShortcutUse.never, .always]) func aRareMessageIsFound(cache: ShortcutUse) throws
+  {
     let result = try search(Failover(mistake: .firstOther, note: "a", isMessage: true)) { $0.tables.use = cache }
 
     expectAsymmetry(result, in: "action Receive")
@@ -112,8 +129,16 @@ import Testing
   /// Counts to a limit, and takes one other step shortly before it.
   private func counter<Field>(_ field: Field, late: @escaping (inout Field) -> Void) -> Machine<Holder<(Int, Field)>> {
     Machine(Holder(field: (0, field))) {
-      Action("count") { s in s.field.0 < 700 } then: { s in s.field.0 += 1 }
-      Action("late") { s in s.field.0 == 699 } then: { s in late(&s.field.1) }
+      Action("count") { s in
+        s.field.0 < 700
+      } then: { s in
+        s.field.0 += 1
+      }
+      Action("late") { s in
+        s.field.0 == 699
+      } then: { s in
+        late(&s.field.1)
+      }
     }
   }
 

@@ -91,7 +91,9 @@ package final class SaturatedSearch {
     self.checks = memory.copy(of: checks)
 
     var workers: [SaturationWorker] = []
-    for _ in 0..<pool.count { workers.append(SaturationWorker(system, networks, store, sample, self.checks, in: memory)) }
+    for _ in 0..<pool.count {
+      workers.append(SaturationWorker(system, networks, store, sample, self.checks, in: memory))
+    }
     self.workers = workers
     learner = ClassLearner(store, workers, pool, control)
     chunks = (0..<4 * thresholds.saturationChunk).map { _ in Chunk() }

@@ -125,7 +125,8 @@ extension Checker {
     }
   }
 
-  package func analyzeSize(states limit: Int, within time: Duration, as work: SideWork = .requestedSize) -> SizeAnalysis {
+  package func analyzeSize(states limit: Int, within time: Duration, as work: SideWork = .requestedSize) -> SizeAnalysis
+  {
     let searched = AbstractionStack(of: plan.restricting(system)).searched
     return SideBudget.current.run(work, atMost: time) { SizeSurvey(searched, limit: limit, until: $0) }.analysis
   }

@@ -51,7 +51,8 @@ package final class GrowthWalk {
   /// - Parameters:
   ///   - attempts: How often to try to take a step.
   ///   - isOver: Called between two steps. The result depends on the clock only if this returns true.
-  package static func run(on system: TransitionSystem, attempts: Int = 40_000, isOver: @escaping () -> Bool) -> Growth? {
+  package static func run(on system: TransitionSystem, attempts: Int = 40_000, isOver: @escaping () -> Bool) -> Growth?
+  {
     // A view can hide any field from the search.
     guard system.reductions.abstractView == nil, !system.actions.isEmpty else { return nil }
     let probe = GrowthWalk(system)
@@ -110,7 +111,9 @@ package final class GrowthWalk {
         note(-value, of: 2 * gauge + 1, in: state)
       } else if let record = records[2 * gauge], value > Self.longestLength {
         // A collection that doubles would fill the memory before it has broken many records.
-        if record.count > 3 && value > max(Self.hugeLength, 8 * record.bound) { records[2 * gauge]?.count += Self.neededRecords }
+        if record.count > 3 && value > max(Self.hugeLength, 8 * record.bound) {
+          records[2 * gauge]?.count += Self.neededRecords
+        }
         if records[2 * gauge]!.count >= Self.neededRecords { hasLongCollection = true }
       }
     }

@@ -100,7 +100,8 @@ struct RowBuilder {
 
     guard let change, kind == CE_STEP else { return }
     steps[Int(header.stepCount)] = ce_step(
-      change: change, constraintChange: UInt32(questions[0].change), action: UInt16(action), reservoir: UInt16(reservoir))
+      change: change, constraintChange: UInt32(questions[0].change), action: UInt16(action),
+      reservoir: UInt16(reservoir))
     header.stepCount &+= 1
   }
 

@@ -101,7 +101,8 @@ extension OutcomesReport: JSONRecord {
     .key("constants", \.constants.object), .key("states", \.outcomes.states),
     .key("statesOutsideConstraint", \.outcomes.statesOutsideConstraint), .key("transitions", \.outcomes.transitions),
     .key("goals", \.outcomes.goals), .key("valences", \.outcomes.valences), .key("decisions", \.outcomes.decisions),
-    .key("postponable", \.postponable), .key("undecided", \.undecided), .sparse("assumes", \.fixedInputs), .sparse("notes", \.notes),
+    .key("postponable", \.postponable), .key("undecided", \.undecided), .sparse("assumes", \.fixedInputs),
+    .sparse("notes", \.notes),
   ]
 
   private var postponable: JSON {

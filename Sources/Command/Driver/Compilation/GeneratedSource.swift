@@ -199,8 +199,13 @@ enum GeneratedSource {
       statements += "; SpecificationProgram.declareEqualityWithoutHash()"
     }
 
-    let clocks: [StaticString] = [" Date(", "(Date(", "Date.now", "ContinuousClock", "SuspendingClock", "DispatchTime", "systemUptime", "gettime", "time(nil"]
-    if importsPackage || clocks.contains(where: file.mentions) { statements += "; SpecificationProgram.declareClocks()" }
+    let clocks: [StaticString] = [
+      " Date(", "(Date(", "Date.now", "ContinuousClock", "SuspendingClock", "DispatchTime", "systemUptime", "gettime",
+      "time(nil",
+    ]
+    if importsPackage || clocks.contains(where: file.mentions) {
+      statements += "; SpecificationProgram.declareClocks()"
+    }
 
     let mayShareState = importsPackage || variables.contains(where: \.mayShareState)
     if !mayShareState && !file.sources.contains(where: { mayHaveSideEffects($0.source) }) {

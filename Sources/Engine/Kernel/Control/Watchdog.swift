@@ -29,9 +29,16 @@ package final class Watchdog {
     let obeysInterrupts: Bool
   }
 
-  package init(_ control: UnsafeMutablePointer<SearchControl>, deadline: ContinuousClock.Instant?, maxResidentBytes: Int = .max, obeysInterrupts: Bool = true) {
+  package init(
+    _ control: UnsafeMutablePointer<SearchControl>, deadline: ContinuousClock.Instant?, maxResidentBytes: Int = .max,
+    obeysInterrupts: Bool = true
+  ) {
     identity = UInt64(UInt(bitPattern: control))
-    shared = .copying([Shared(control: control, deadline: deadline, identity: identity, maxResidentBytes: maxResidentBytes, obeysInterrupts: obeysInterrupts)])
+    shared = .copying([
+      Shared(
+        control: control, deadline: deadline, identity: identity, maxResidentBytes: maxResidentBytes,
+        obeysInterrupts: obeysInterrupts)
+    ])
     // A search that is called as a library and has no deadline needs no watchdog.
     guard deadline != nil || ce_catches_interrupts() else { return }
     thread = SystemThread { [shared] in Watchdog.main(shared) }

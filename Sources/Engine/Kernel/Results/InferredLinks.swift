@@ -35,7 +35,8 @@ extension TransitionSystem {
     for network in compatibility.addressedNetworks {
       guard let index = links.firstIndex(where: { $0.network == network.name && $0.warning == nil }),
         var search = SharedLinkSearch(network, of: self, until: limit),
-        let (request, reply) = search.run(nearStart: min(steps, 500), inWalks: walks ? min(steps / 10, 1500) : 0, firings: firings)
+        let (request, reply) = search.run(
+          nearStart: min(steps, 500), inWalks: walks ? min(steps / 10, 1500) : 0, firings: firings)
       else { continue }
       links[index].warning =
         "\(request) and its reply \(reply) share a link of \(network.name), so neither direction can overtake the "
@@ -51,6 +52,7 @@ extension CheckResult {
     let mayGoOn = fault == nil && [nil, .maxDepth, .maxStates, .lossy].contains(stopReason)
     // A search with any number of messages delivers them in every order.
     facts.links =
-      facts.coreCount != nil ? [] : system.inferredLinks(afterTaking: mayGoOn ? generatedStates : 0, walks: isComplete, sample)
+      facts.coreCount != nil
+      ? [] : system.inferredLinks(afterTaking: mayGoOn ? generatedStates : 0, walks: isComplete, sample)
   }
 }

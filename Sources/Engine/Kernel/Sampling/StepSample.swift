@@ -122,7 +122,8 @@ package final class StepSample: @unchecked Sendable {
   /// The reservoir for the firings of an action that have something in common, such as their arguments.
   @inlinable
   package func reservoir(ofAction action: Int, key: UInt64) -> Int {
-    let tag = mix(mix(UInt64(truncatingIfNeeded: action &+ 1) &* 0xA076_1D64_78BD_642F, key), 0x9E37_79B9_7F4A_7C15) &>> 16
+    let tag =
+      mix(mix(UInt64(truncatingIfNeeded: action &+ 1) &* 0xA076_1D64_78BD_642F, key), 0x9E37_79B9_7F4A_7C15) &>> 16
     let entry = ce_load(index + position(of: tag))
     return entry == 0 ? addReservoir(ofAction: action, tag: tag) : Int(truncatingIfNeeded: entry & 0xFFFF)
   }
@@ -237,7 +238,9 @@ package final class StepSample: @unchecked Sendable {
 
   private func settle(_ number: Int) {
     reservoirs[number].isSettled = true
-    if !isOfAction(number) { reservoirs[number].firings = Array(reservoirs[number].firings.prefix(Self.keptPerInstance)) }
+    if !isOfAction(number) {
+      reservoirs[number].firings = Array(reservoirs[number].firings.prefix(Self.keptPerInstance))
+    }
     if !(isOfAction(number) && followsWholeRun) { thresholds[number] = 0 }
   }
 

@@ -12,7 +12,8 @@ extension TransitionSystem {
 
         let reservoir = StepSample.reservoir(ofAction: index)
         if hash < sample.threshold(of: reservoir) {
-          sample.offer(Path.Choice(action: index, ordinal: Int(start.ordinals[0])), in: state, hash: hash, to: reservoir)
+          sample.offer(
+            Path.Choice(action: index, ordinal: Int(start.ordinals[0])), in: state, hash: hash, to: reservoir)
         }
         return next
       }

@@ -198,7 +198,8 @@ final class SealedRunner {
     steps.append(
       RememberedStep(
         target: UInt32(target), action: UInt16(job.index),
-        reservoir: UInt16(sample.reservoir(ofAction: job.index, ordinal: ordinal, in: source)), takesMessage: takesMessage, firstSent: UInt32(firstSent),
+        reservoir: UInt16(sample.reservoir(ofAction: job.index, ordinal: ordinal, in: source)),
+        takesMessage: takesMessage, firstSent: UInt32(firstSent),
         sentCount: UInt32(sent.count - firstSent)))
     return .done
   }

@@ -282,7 +282,8 @@ package final class StepCacheWorker {
     coder.write(content, to: sourceState)
     for action in parts.actions.indices where direct & RememberedSteps.bit(of: action) != 0 {
       ranDirectly[action] = true
-      let isComplete = parts.forEachSuccessor(of: sourceState, action: action, 0..<Int.max, batch) { successor, ordinal in
+      let isComplete = parts.forEachSuccessor(of: sourceState, action: action, 0..<Int.max, batch) {
+        successor, ordinal in
         noteIfSampled(action, sample.reservoir(ofAction: action, ordinal: ordinal, in: sourceState), hash: hash)
         return add(state: successor, action: action, from: content)
       }

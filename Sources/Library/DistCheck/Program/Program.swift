@@ -92,7 +92,9 @@ struct Program {
   /// The model that the log mapping names, or the subject's model if there is no mapping.
   func mapped(_ subject: Request.Subject) throws(Event.Failure) -> Target {
     guard let logEntry else { return try find(subject) }
-    let model = try evaluate("creating the specification for the mapping \(logEntry.name) failed") { FixedClock.atStartingTime(logEntry.model) }.get()
+    let model = try evaluate("creating the specification for the mapping \(logEntry.name) failed") {
+      FixedClock.atStartingTime(logEntry.model)
+    }.get()
     // Use the same size names as a check of this specification would, so that both see the same system.
     let name = model.specificationName
     let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []

@@ -36,7 +36,9 @@ extension Model {
     return found
   }
 
-  private func tests(of system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample?) -> [HiddenInputCheck.Test] {
+  private func tests(of system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample?)
+    -> [HiddenInputCheck.Test]
+  {
     if case .nothing = scope { return [] }
     let hasCStructs = system.layout.has { $0 == .paddedCStruct }
     let hasTables =
@@ -44,7 +46,8 @@ extension Model {
       || unlessFailing { !constantsWithHashTables.isEmpty } == true
 
     // In somebody else's process, the inputs may have been used by another model.
-    let isSuspect = ProgramTraits.ownsProcess || hasTables || hasCStructs || scope.isFailure || steps?.hasReaders == true
+    let isSuspect =
+      ProgramTraits.ownsProcess || hasTables || hasCStructs || scope.isFailure || steps?.hasReaders == true
     let ambient = AmbientInput.allCases.filter {
       isSuspect && $0.wasUsed && ($0 == .clock || !system.fixedInputs.contains(.fixedRandomNumbers))
     }

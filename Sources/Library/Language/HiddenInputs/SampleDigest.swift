@@ -10,16 +10,18 @@ package struct SampleDigest {
 
   package init(of system: TransitionSystem, stepLimit: Int) {
     // The process that has asked for the digest ends this one when its own limit is reached.
-    words = SideBudget().run(.preparation, atMost: .seconds(60)) { limit in ValueCache.current.whileComparingCopies {
-      let digest = BehaviourDigest(system)
-      var words = [digest.outline, system.hashOfInitialStates]
-      for entry in StateSample(.reachable, of: system, nil, stepLimit: stepLimit, until: limit).entries {
-        let hashes = digest.behaviour(in: entry.state).hashes
-        if limit.isReached { break }
-        words += [BehaviourDigest.hash(of: entry.state)] + hashes
+    words = SideBudget().run(.preparation, atMost: .seconds(60)) { limit in
+      ValueCache.current.whileComparingCopies {
+        let digest = BehaviourDigest(system)
+        var words = [digest.outline, system.hashOfInitialStates]
+        for entry in StateSample(.reachable, of: system, nil, stepLimit: stepLimit, until: limit).entries {
+          let hashes = digest.behaviour(in: entry.state).hashes
+          if limit.isReached { break }
+          words += [BehaviourDigest.hash(of: entry.state)] + hashes
+        }
+        return words
       }
-      return words
-    } }
+    }
   }
 
   /// A part of the system that behaves differently in the other digest, in a state that both have.

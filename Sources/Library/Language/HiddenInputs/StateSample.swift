@@ -64,7 +64,9 @@ struct StateSample {
         entries.append(Entry(state: system.canonical(target), isRare: true) { nil })
       }
     }
-    entries += interleaved([later, interleaved(contents.ofOthers)]).map { Entry(state: system.state(from: $0.state)) { nil } }
+    entries += interleaved([later, interleaved(contents.ofOthers)]).map {
+      Entry(state: system.state(from: $0.state)) { nil }
+    }
   }
 
   /// Mixes the explored states with those of a run. The latter get a path if they have been explored too.

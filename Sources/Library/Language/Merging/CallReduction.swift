@@ -245,7 +245,9 @@ final class CallReduction: CallReducing {
   /// Chooses the late requests to serve early, which are those that have no effect in any state of a few random walks.
   /// The search then repeats this test in the states that it reaches.
   private func chooseDrain(_ attempt: Attempt) -> RequestDrain? {
-    guard settings.merges, settings.drains, attempt.rules.channels.contains(where: \.hasLateRequests) else { return nil }
+    guard settings.merges, settings.drains, attempt.rules.channels.contains(where: \.hasLateRequests) else {
+      return nil
+    }
     return SideBudget.current.run(.preparation, atMost: .seconds(5)) { chooseDrain(attempt, until: $0) }
   }
 
