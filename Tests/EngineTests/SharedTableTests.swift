@@ -22,6 +22,24 @@ private struct Clocks: Specification {
   }
 }
 
+private struct LateCopy: Specification {
+  struct State: Variables {
+    var left: UInt8 = 0
+    var right: UInt8 = 0
+    var copy: UInt8 = 0
+    var original: UInt8 = 0
+  }
+
+  var actions: Actions<State> {
+    Action("Flip") { s in s.original ^= 1 }
+    Action("Work", for: Bounded<0, 2>.self) { s, kind in
+      kind == 0 ? s.left < 40 : kind == 1 ? s.right < 40 : s.left == 40 && s.right == 40 && s.copy == 0
+    } then: { s, kind in
+      if kind == 0 { s.left += 1 } else if kind == 1 { s.right += 1 } else { s.copy = 1 + s.original }
+    }
+  }
+}
+
 /// Several workers share one transition cache. They run in this process, so that the thread sanitizer sees them.
 @Suite(.timed) struct SharedTableTests {
   /// - Parameter reads: How many clocks each action declares that it reads.
@@ -98,6 +116,24 @@ private struct Clocks: Specification {
     #expect(rounds == 3 && result.facts.tables?.states ?? 0 > 0)
     #expect(result.verdict == .holds && result.distinctStates == 8 * 8 * 8 && result.generatedStates == 1 + 3 * 64 * 15)
     withExtendedLifetime(workspace) {}
+  }
+
+  /// Only the third instance has a read that it does not declare. It fires in two states, long after the first ones.
+  @Test func aForgottenReadOfARareInstanceIsNoticed() throws {
+    var system = try LateCopy().lowered()
+    for (index, action) in system.actions.enumerated() {
+      system.actions[index].expand = { state, buffer, first, limit in
+        ce_touch(state, 2)
+        ce_touch(state + 2, index == 0 ? 2 : 1)
+        return action.expand(state, buffer, first, limit)
+      }
+    }
+    var options = SearchOptions(threads: 1)
+    options.tables.use = .always
+    options.tables.isTracedByHand = true
+    let result = Checker(system, options: options).check()
+
+    #expect(result.fault?.fault.message.contains("disagree about the steps") == true)
   }
 
   @Test func theUsualSampleNoticesAForgottenRead() throws {

@@ -6,8 +6,10 @@
 // options: --model order
 // row: Several classes, closures or pointers in the state
 // options: --model several
-// row: Code that depends on a random number, in a state with Swift collections
+// row: Code that depends on a random number
 // options: --model jitter
+// row: Code that depends on the real clock
+// options: --model deadline
 // row: A real task or continuation in the state
 // options: --model task
 // row: Code that depends on `hashValue`
@@ -49,6 +51,13 @@ struct Retrying: Specification {
   struct State: Variables { var delays: [Int] = [] }
   var actions: Actions<State> { Action("Retry") { s in s.delays = [Int.random(in: 900...1100)] } }
   static var models: Models { Model("jitter", Retrying()) }
+}
+
+struct Expiring: Specification {
+  static let start = ContinuousClock.now
+  struct State: Variables { var isExpired = false }
+  var actions: Actions<State> { Action("Expire") { s in s.isExpired = .now > Self.start + .seconds(3_600) } }
+  static var models: Models { Model("deadline", Expiring()) }
 }
 
 struct Spawning: Specification {

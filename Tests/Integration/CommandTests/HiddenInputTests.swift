@@ -5,6 +5,7 @@ import Testing
 /// The command refuses models that depend on more than their state, in ways that only it can test.
 @Suite(.timed) struct HiddenInputTests {
   private static let source: String = """
+    import Dispatch
     import DistCheckSwift
     #if canImport(Glibc)
       import Glibc
@@ -14,6 +15,7 @@ import Testing
 
     nonisolated(unsafe) private var isRegistered = false
     nonisolated(unsafe) var calls = 0
+    nonisolated(unsafe) var turn = 0
     final class Flag: @unchecked Sendable { var isOn = false }
     let flag = Flag()
     struct Pod: Hashable {
@@ -29,8 +31,9 @@ import Testing
     struct Hidden: Specification {
       enum Input: Enumeration {
         case none, temporary, twoTemporaries, initialiser, staticConstant, hashValue, global, object, captured, counter
-        case equalHashes
+        case equalHashes, clock, startingTime, cRandom, turns, thread, slow
       }
+      static let start = ContinuousClock.now
       static let ring = Array(Set(["a", "b", "c"]))
 
       var input = Input.none
@@ -65,11 +68,39 @@ import Testing
             case .global: !isRegistered
             case .object: !flag.isOn
             case .captured: !isCaptured
+            case .clock: time(nil) > 0 && Self.hasExpired()
+            case .startingTime: (Self.start - ContinuousClock().systemEpoch).components.seconds % 2 == 0
+            case .cRandom: Self.number % 2 == 0
+            case .turns, .thread: false
+            case .slow: Array(Set(0..<8)) != Array(Set(0..<8)) && sleep(600) != 0
             }
         }
+        Action("Route", for: 0..<2) { s, _ in input == .turns } then: { s, _ in
+          turn += 1
+          s.isBad = turn % 2 == 0
+        }
+        Action("Log") { s in input == .thread } then: { s in Self.queue.async { calls += 1 } }
       }
+      static let number = lrand48()
+      static let queue = DispatchQueue(label: "log")
+      static func hasExpired() -> Bool { ContinuousClock.now > start + .seconds(3_600) }
       func mayStop(_ s: State) -> Bool { true }
-      static var models: Models { for input in Input.allCases { Model("\\(input)", Hidden(input: input)) } }
+      static var models: Models {
+        for input in Input.allCases { Model("\\(input)", Hidden(input: input)) }
+        Scenario("a scenario", Hidden(input: .temporary)) { "Use" }
+      }
+    }
+
+    struct Election: Specification {
+      var leader = Set([0, 1, 2]).first!
+      var rounds = 1
+      struct State: Variables { var owner = -1 }
+      var actions: Actions<State> { Action("Elect") { s in s.owner = leader } }
+      var properties: Properties<State> { Always("a node") { s in s.owner < 3 } }
+      static var models: Models {
+        Model("first of a set", Election())
+        Model("given leader", Election(leader: 1))
+      }
     }
 
     #if os(Linux)
@@ -157,9 +188,67 @@ import Testing
     #expect(try await run("temporary", command: "simulate", "--walks", "3").code == 75)
     #expect(try await run("none", command: "simulate", "--walks", "3").code == 0)
     #expect(try await run("initialiser", command: "graph").code == 75)
+    #expect(try await run("a scenario").output.contains("action Use: its result depends on the iteration order"))
+  }
+
+  @Test(.needs(.z3)) func aProofTestsTheConstants() async throws {
+    try await Self.compiled.value
+    let outcome = try await Library.workspace.run("prove", "inputs.swift", "--model", "first of a set")
+
+    #expect(outcome.code == 75)
+    #expect(outcome.errors.contains("action Elect: its result depends on the iteration order"))
+  }
+
+  @Test func aChangedConstantAddsNoTable() async throws {
+    let outcome = try await run("given leader", "-D", "rounds=2")
+
+    #expect(outcome.code == 0)
+    #expect(!outcome.output.contains("iteration order"))
+  }
+
+  @Test func instancesThatTakeTurnsAreRefused() async throws {
+    #expect(try await run("turns").code == 75)
+  }
+
+  @Test func anUnknownCauseIsNotBlamedOnAKnownOne() async throws {
+    let outcome = try await run("cRandom")
+
+    #expect(outcome.code == 75)
+    #expect(outcome.output.contains("its result changed when the model was set up and evaluated again"))
+  }
+
+  /// The step sleeps only if two equal sets have different orders, which happens in the test but not in the search.
+  @Test func theTimeLimitStopsTheTests() async throws {
+    let outcome = try await run("slow", "--timeout", "3s")
+
+    #expect(outcome.code == 20)
+    #expect(outcome.output.contains("inconclusive: stopped by --timeout after all states had been explored"))
+    #expect(outcome.output.contains("the test of iteration orders was stopped by --timeout"))
   }
 
   #if os(Linux)
+    @Test func theReadOfTheClockThatMattersIsNamed() async throws {
+      let outcome = try await run("clock")
+
+      #expect(outcome.code == 75)
+      let place = "inputs.swift:\(try line(of: "func hasExpired")): action Use"
+      #expect(outcome.output.contains("\(place): its result depends on the real clock"))
+    }
+
+    @Test func aStartingTimeIsAnAssumption() async throws {
+      let outcome = try await run("startingTime")
+
+      #expect(outcome.code == 0)
+      #expect(outcome.output.contains("the verdict assumes that any starting time would do"))
+    }
+
+    @Test func globalsAreLeftAloneBesideAThread() async throws {
+      let outcome = try await run("thread")
+
+      #expect(outcome.code == 0)
+      #expect(outcome.output.contains("were not tested, because the specification starts threads"))
+    }
+
     @Test func bitFieldsAreRefused() async throws {
       #expect(try await run("bit field").output.contains("action Raise: it reads a bit field of the field info"))
       #expect(try await run("bit fields in an array").code == 65)
