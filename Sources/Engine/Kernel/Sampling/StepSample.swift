@@ -63,7 +63,7 @@ package final class StepSample: @unchecked Sendable {
   @usableFromInline package let thresholds: UnsafeMutablePointer<UInt64>
   /// For each reservoir, how often a cache has met one of its steps while it was open.
   @usableFromInline package let cacheHits: UnsafeMutablePointer<UInt64>
-  /// For each action, whether its instances have reservoirs.
+  /// For each action, whether its instances have reservoirs. Losing a message is the same for all messages.
   package let tellsInstancesApart: UnsafeMutablePointer<Bool>
 
   private let actions: UnsafeMutableBufferPointer<InstanceKey>
@@ -92,7 +92,8 @@ package final class StepSample: @unchecked Sendable {
     hash = ContentHash(system.layout)
     followsWholeRun = system.hasPooledValues
     actions = .copy(of: system.actions.map { InstanceKey($0.identity) })
-    tellsInstancesApart = .copying(system.actions.map { hasLevels && $0.identity.parameterCount > 0 })
+    tellsInstancesApart = .copying(
+      system.actions.map { hasLevels && $0.identity.parameterCount > 0 && $0.lossOffset == nil })
     thresholds = zeros(count + Self.maxReservoirs)
     cacheHits = zeros(count + Self.maxReservoirs)
     index = zeros(Self.indexSize)
@@ -209,7 +210,7 @@ package final class StepSample: @unchecked Sendable {
 
   /// Closes the reservoirs that are full. No thread may be offering.
   ///
-  /// - Returns: The first firings that this level has added, each with whether its action is still rare.
+  /// - Returns: The first firings that this level has added, each with whether its action has at most a dozen so far.
   package func endLevel() -> [(firing: Firing, isRare: Bool)] {
     guard !changed.isEmpty else { return [] }
     for action in actions.indices where instanceCounts[action] > Self.maxInstances && tellsInstancesApart[action] {
@@ -218,9 +219,9 @@ package final class StepSample: @unchecked Sendable {
 
     var first: [(firing: Firing, isRare: Bool)] = []
     for number in changed.sorted() where !reservoirs[number].isSettled {
-      let isFull = reservoirs[number].firings.count == capacity(of: number)
-      first += takeUntested(from: number).map { ($0, isOfAction(number) && !isFull) }
-      if isFull { settle(number) }
+      let count = reservoirs[number].firings.count
+      first += takeUntested(from: number).map { ($0, isOfAction(number) && count <= Self.firingsPerInstance) }
+      if count == capacity(of: number) { settle(number) }
     }
     for number in changed { reservoirs[number].isChanged = false }
     changed = []

@@ -32,8 +32,9 @@ struct SaturationSamples {
 
     let check = FiringCheck(system, determinism, symmetry)
     let contents = search.sample.contents
-    let others = contents.ofRareInstances.joined() + contents.ofOthers.map { $0[0] }
-    for (firings, isRare) in [(Array(contents.ofRareActions.joined()), true), (Array(others), false)] {
+    let groups = contents.ofRareActions + contents.ofRareInstances + contents.ofOthers.map { [$0[0]] }
+    for (index, firings) in groups.enumerated() {
+      let isRare = index < contents.ofRareActions.count && firings.count <= StepSample.firingsPerInstance
       for firing in firings where !control.pointee.isStopped {
         guard var flaw = check.flaw(of: firing, isRare: isRare, testsSymmetry: true) else { continue }
         if flaw.namesState { flaw.message += " (\(system.text(system.packing.pack(firing.state))))" }

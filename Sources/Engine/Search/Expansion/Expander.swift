@@ -77,6 +77,7 @@ final class Expander<Store: StateStore> {
 
     workerState.pointee.depth = depth
     worker.stepScreen?.forgetSources(count)
+    worker.sampler.forgetSources(count)
     worker.stopping.beginBlock(sourceCount: count)
     for k in 0..<count {
       block.successorCounts[k] = 0

@@ -4,9 +4,9 @@ import DistCheckSymmetry
 
 /// Tests determinism and symmetry on the firings of a `StepSample`.
 final class FiringCheck {
-  /// The number of permutations to try on a firing of a rare action. That is all of them for up to four identities.
+  /// The number of permutations to try on a firing of a rare action. With up to four identities, they put any two in both orders.
   /// Swapping neighbours is not enough, because it keeps the order of two candidates that are not neighbours.
-  private static let permutationsIfRare: Int = 24
+  private static let permutationsIfRare: Int = 12
 
   private let system: TransitionSystem
   private let determinism: DeterminismCheck

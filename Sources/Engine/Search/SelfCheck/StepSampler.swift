@@ -10,23 +10,34 @@ final class StepSampler: WorkerFeature {
   private static let examinedBlocks: Int = 16
 
   let workspace: WorkerBlock
-  private unowned(unsafe) let sample: StepSample
+  private let sample: StepSample
+  private let stateWords: Int
+  /// For each source of the block, its hash, or 0 if that is not known yet.
+  private let hashes: UnsafeMutablePointer<UInt64> = .filled(with: 0, count: SuccessorBlock.sourceLimit)
+  /// For each action, a bit for each of the first ordinals that means the same instance in every state, and for each of
+  /// those whose reservoir is closed. This saves most lookups.
+  private let fixedOrdinals: UnsafeMutablePointer<UInt64>
+  private let closedOrdinals: UnsafeMutablePointer<UInt64>
   private let scan: SuccessorScan
   private let readingBlocks: UnsafeMutablePointer<Int> = .filled(with: 0)
 
   init(_ workspace: WorkerBlock) {
     self.workspace = workspace
     sample = workspace.sample
+    stateWords = workspace.packing.stateWords
+    fixedOrdinals = .copying(workspace.system.actions.map { if case .ordinals = $0.identity { .max } else { 0 } })
+    closedOrdinals = .filled(with: 0, count: workspace.system.actions.count)
     scan = SuccessorScan(workspace.system)
   }
 
   func deallocate() {
     scan.deallocate()
     readingBlocks.deallocate()
+    for memory in [hashes, fixedOrdinals, closedOrdinals] { memory.deallocate() }
   }
 
   private func state(ofSource source: Int) -> UnsafeMutablePointer<UInt64> {
-    block.sources + source &* workspace.packing.stateWords
+    block.sources + source &* stateWords
   }
 
   private func origin(ofSource source: Int) -> StepSample.Origin {
@@ -38,6 +49,7 @@ final class StepSampler: WorkerFeature {
 
   /// Offers the steps whose successors the block has gathered.
   func offerGatheredSteps() {
+    // Initial states have no sources.
     guard workerState.pointee.depth > 0 else { return }
     // This calls `ce_guard` itself, because `ignoringTraps` allocates memory.
     var fault = ce_fault()
@@ -49,37 +61,59 @@ final class StepSampler: WorkerFeature {
   private func offerRuns() {
     let thresholds = sample.thresholds
     let tellsInstancesApart = sample.tellsInstancesApart
+    let closedOrdinals = closedOrdinals
     let runs = block.runs
     let ordinals = block.ordinals
+    let runCount = workerState.pointee.runCount
+    let sources = block.sources
+    let stateWords = stateWords
     var first = 0
     var index = 0
-    while index < workerState.pointee.runCount {
+    while index < runCount {
       let run = runs[index]
       index &+= 1
       defer { first = run.end }
-      // The states that another rank has sent come without their sources.
-      guard run.source >= 0, run.action >= 0 else { continue }
 
+      let state = sources + run.source &* stateWords
       let ofAction = StepSample.reservoir(ofAction: run.action)
-      if ce_load(thresholds + ofAction) != 0 { offer(run, ordinal: Int(ordinals[first]), to: ofAction) }
+      if case let threshold = ce_load(thresholds + ofAction), threshold != 0,
+        hash(ofSource: run.source, state) < threshold
+      {
+        offer(run, ordinal: Int(ordinals[first]), to: ofAction)
+      }
       guard tellsInstancesApart[run.action] else { continue }
 
-      let state = state(ofSource: run.source)
       while first < run.end {
         let ordinal = Int(ordinals[first])
-        let reservoir = sample.reservoir(ofAction: run.action, ordinal: ordinal, in: state)
-        if ce_load(thresholds + reservoir) != 0 { offer(run, ordinal: ordinal, to: reservoir) }
         first &+= 1
+        let bit: UInt64 = 1 << UInt64(truncatingIfNeeded: ordinal)
+        guard closedOrdinals[run.action] & bit == 0 else { continue }
+
+        let reservoir = sample.reservoir(ofAction: run.action, ordinal: ordinal, in: state)
+        let threshold = ce_load(thresholds + reservoir)
+        if threshold == 0 {
+          closedOrdinals[run.action] |= bit & fixedOrdinals[run.action]
+        } else if hash(ofSource: run.source, state) < threshold {
+          offer(run, ordinal: ordinal, to: reservoir)
+        }
       }
     }
   }
 
+  /// The block has new sources.
+  func forgetSources(_ count: Int) { hashes.update(repeating: 0, count: count) }
+
+  @inline(__always)
+  private func hash(ofSource source: Int, _ state: UnsafePointer<UInt64>) -> UInt64 {
+    if hashes[source] == 0 { hashes[source] = sample.hash.of(state: state) ?? .max }
+    return hashes[source]
+  }
+
+  @inline(never)
   private func offer(_ run: SuccessorRun, ordinal: Int, to reservoir: Int) {
-    let state = state(ofSource: run.source)
-    guard let hash = sample.hash.of(state: state), hash < sample.threshold(of: reservoir) else { return }
     sample.offer(
-      Path.Choice(action: run.action, ordinal: ordinal), in: state, hash: hash, to: reservoir,
-      origin(ofSource: run.source))
+      Path.Choice(action: run.action, ordinal: ordinal), in: state(ofSource: run.source), hash: hashes[run.source],
+      to: reservoir, origin(ofSource: run.source))
   }
 
   /// Runs some actions in a source state that a cache has explored, and offers their steps.

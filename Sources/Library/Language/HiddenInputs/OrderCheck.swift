@@ -52,9 +52,8 @@ final class OrderCheck {
     var testedCount = 0
     try coverConstants()
     for (index, entry) in check.sample.entries.enumerated() where work < Self.workLimit && !check.limit.isReached {
-      let before = work
       try test(state: index)
-      if entry.isRare { work = before }
+      if entry.isRare { work = min(work, Self.workLimit / 2) }
       testedCount += 1
     }
 
