@@ -34,14 +34,14 @@ package enum FixedClock {
     return body()
   }
 
-  /// Deadlines can be anywhere from microseconds to years away, in either direction. The ticks change the time that
+  /// Deadlines can be anywhere from microseconds to fifty years away, in either direction. The ticks change the time that
   /// passes within one step. All amounts are in nanoseconds, and are odd in every unit.
   private static func movement(inVariant variant: Int) -> (offset: Int64, tick: Int64) {
     func amount(_ power: Int) -> Int64 { (0..<power).reduce(1_001) { amount, _ in amount * 7 + 2 } }
     return switch variant {
     case 0: (0, 0)
     case ...18: (amount(variant), 0)
-    case ...25: (-amount(2 * (variant - 18) + 3), 0)
+    case ...25: (-amount(2 * (variant - 18) + 4), 0)
     default: (0, amount(3 * (variant - 26)))
     }
   }
