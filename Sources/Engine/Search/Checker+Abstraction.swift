@@ -128,7 +128,7 @@ extension Checker {
   package func analyzeSize(states limit: Int, within time: Duration, as work: SideWork = .requestedSize) -> SizeAnalysis
   {
     let searched = AbstractionStack(of: plan.restricting(system)).searched
-    return SideBudget.current.run(work, atMost: time) { SizeSurvey(searched, limit: limit, until: $0) }.analysis
+    return SideBudget.current.run(work, atMost: time) { SizeSurvey(searched, limit: limit, until: $0).analysis }
   }
 
   package var suggestions: [Suggestion] {

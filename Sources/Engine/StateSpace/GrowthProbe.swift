@@ -19,6 +19,9 @@ package final class GrowthProbe {
   private static let hugeSize: Int = 50_000
   /// The probe gives up after expanding this many states without finding a larger one.
   private static let patience: Int = 400
+  /// Once it has run for `slowAfter`, it gives up sooner, so that slow steps do not make it a large part of the search.
+  private static let patienceIfSlow: Int = 25
+  private static let slowAfter: Duration = .milliseconds(200)
 
   private let system: TransitionSystem
   private let sizes: PooledSizes = PooledSizes()
@@ -47,11 +50,13 @@ package final class GrowthProbe {
     }
     for state in system.initialStates.prefix(Self.patience) { add(state, depth: 1, action: 0) }
 
+    let start = ContinuousClock.now
     let initial = sizes.known
     var largest = waiting.keys.max() ?? 0
     var records = 0
     var sinceRecord = 0
     while let size = waiting.keys.max(), sinceRecord < Self.patience, !limit.isReached {
+      if sinceRecord >= Self.patienceIfSlow && records < Self.patienceIfSlow && .now - start > Self.slowAfter { break }
       guard let (state, depth, action) = waiting[size]?.popFirst() else {
         waiting[size] = nil
         continue

@@ -92,10 +92,10 @@ package final class SideBudget: Sendable {
     return try body(limit)
   }
 
-  /// Advice can use at most half of the share of the tests that guard a verdict.
+  /// The tests that guard a verdict keep a quarter of the share, whatever other work has taken.
   private func share(of account: Account, for work: SideWork, at now: Duration) -> Duration {
     let tenth = (now - account.spentOnGuards - account.spentOnOthers) / 10
-    let others = work.guardsVerdict ? min(account.spentOnOthers, tenth / 2) : account.spentOnOthers
+    let others = work.guardsVerdict ? min(account.spentOnOthers, tenth * 0.75) : account.spentOnOthers
     return max(Self.shortRun - now, tenth - account.spentOnGuards - others)
   }
 

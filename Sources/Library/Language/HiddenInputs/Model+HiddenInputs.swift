@@ -55,8 +55,10 @@ extension Model {
     if scope.isFailure { return tests }
 
     if hasCStructs { tests.append(.bitFields) }
-    // A counterexample among bounded states is real in some order.
-    if case .traces = scope, !system.hasPooledValues, !hasCStructs, script == nil { return tests }
+    // A counterexample among bounded states is real in some order. It is also repeatable if that order is fixed.
+    if case .traces = scope, !system.hasPooledValues, !hasCStructs, script == nil, ce_hashes_deterministically() {
+      return tests
+    }
     if ProgramTraits.mayShareState { tests.append(.sharedState) }
     if hasTables && !system.fixedInputs.contains(.fixedOrderEverywhere) { tests.append(.iterationOrder) }
     return tests

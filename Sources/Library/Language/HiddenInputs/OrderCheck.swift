@@ -12,10 +12,10 @@ final class OrderCheck {
   /// A table of eight elements needs about 40 rounds.
   private static var maxRounds: Int { 256 }
 
-  /// Tables that cannot be measured get a fixed number of rounds, which is larger in the first states.
+  /// Tables that cannot be measured get a fixed number of rounds, which is larger in the first states and in rare ones.
   private enum Unmeasured {
     static var copyCount: Int { 8 }
-    static func rounds(inState index: Int) -> Int { index < 32 ? 24 : 2 }
+    static func rounds(inState index: Int, isRare: Bool) -> Int { index < 32 || isRare ? 24 : 2 }
   }
 
   private let check: HiddenInputCheck
@@ -123,8 +123,9 @@ final class OrderCheck {
   }
 
   private func test(state index: Int) throws(Difference) {
-    let state = check.sample.entries[index].state
-    let ownMinRounds = reordering.controlsAllTables ? 1 : Unmeasured.rounds(inState: index)
+    let entry = check.sample.entries[index]
+    let state = entry.state
+    let ownMinRounds = reordering.controlsAllTables ? 1 : Unmeasured.rounds(inState: index, isRare: entry.isRare)
     var coverage = OrderCoverage()
     var expected: [UInt64] = []
     var initializesTables = false
