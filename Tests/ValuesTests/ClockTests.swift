@@ -46,6 +46,15 @@ import Testing
       #expect(!fault.fault.frames.isEmpty)
     }
 
+    /// The step should have used a fake clock that starts at an epoch. At the real time, the entry is never fresh.
+    @Test(arguments: [Date(timeIntervalSince1970: 0), Date(timeIntervalSinceReferenceDate: 1_000)])
+    func aComparisonWithAFakeClockIsRefused(stored: Date) throws {
+      let machine = Machine(Holder(field: false)) {
+        Action("read") { s in s.field = abs(Date().timeIntervalSince(stored)) < 2 }
+      }
+      #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)
+    }
+
     @Test func aStoredTimeIsRefused() throws {
       let machine = Machine(Holder(field: [Date]())) { Action("stamp") { s in s.field = [Date()] } }
       #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)

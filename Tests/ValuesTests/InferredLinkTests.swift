@@ -33,14 +33,14 @@ import Testing
     }
     struct Order: NetworkMessage { var to: Member }
 
-    let pairs = "one for each pair of the fields from and to"
+    let pairs = "one for each pair of `from` and `to`"
     #expect(try links(Network<2, Letter>(.fifo)) == ["links of field: \(pairs)"])
     #expect(try links(["a": [UnboundedNetwork<Wrapped>(.fifo.losing)]]) == ["links of field: \(pairs)"])
     #expect(try links([Network<2, Letter>]()) == ["links of field, if it is .fifo: \(pairs)"])
-    #expect(try links(Member.Map(Network<2, Order>(.fifo))) == ["links of field: one for each value of the field to"])
+    #expect(try links(Member.Map(Network<2, Order>(.fifo))) == ["links of field: one for each value of `to`"])
     #expect(
       try links(Network<2, Mixed>(.fifo)) == [
-        "links of field: \(pairs); one for each value of the field to in grant, revoke; one for all other messages"
+        "links of field: \(pairs); one for each value of `to` in grant, revoke; one for all other messages"
       ])
   }
 
@@ -127,7 +127,8 @@ import Testing
     let shared = try exchange(server: 0, answer)
     let warning = try #require(shared.published["links"].array.first?["warning"].string)
     #expect(
-      warning.hasPrefix(#"(from: 0, to: 0, text: "get") and its reply (from: 0, to: 0, text: "ok") share a link"#))
+      warning.hasPrefix(
+        #"the request (from: 0, to: 0, text: "get") and the answer (from: 0, to: 0, text: "ok") share a link"#))
     #expect(shared.remarks(.plain).contains(warning))
     #expect(Report(shared.json)?.facts.links == shared.facts.links)
     #expect(try exchange(server: 1, answer).facts.links.map(\.warning) == [nil])
@@ -213,9 +214,9 @@ import Testing
   @Test(arguments: [false, true]) func aCounterexampleSaysWhichMessageOvertakes(isPreloaded: Bool) throws {
     #expect(
       try overtaking(of: ["move", "+0"], isPreloaded: isPreloaded)
-        == "in step \(isPreloaded ? 3 : 4), credit(to: 0) overtakes credit(to: 1), because their fields from and to put "
-        + "them on different links of stream. If the real system has one queue, declare `var link: Int { 0 }` "
-        + "in Command"
+        == "in step \(isPreloaded ? 3 : 4), credit(to: 0) overtakes credit(to: 1), because `from` and `to` put "
+        + "them on different links of stream. Only if the real system has one queue for all messages, declare "
+        + "`var link: Int { 0 }` in Command"
     )
     #expect(try overtaking(of: ["move", "+1", "+0"], isPreloaded: isPreloaded) == nil)
     #expect(try overtaking(of: ["move", "+0"], isPreloaded: isPreloaded, on: .unordered) == nil)
@@ -233,6 +234,28 @@ import Testing
   @Test func aDuplicateCanOvertake() throws {
     let sentence = try overtaking(of: ["+0", "+0"], isPreloaded: false, on: .fifo.duplicating)
     #expect(sentence?.hasPrefix("in step 3, credit(to: 0) overtakes move(from: 1, to: 0)") == true)
+  }
+
+  /// The letter to node 2 overtakes first, but only the order in which node 1 gets its letters matters.
+  @Test func aPairWithOneReceiverIsPreferred() throws {
+    struct Post {
+      var letters = Network<3, Letter>(.fifo)
+      var taken: [String] = []
+    }
+    let machine = Machine(Post()) {
+      Action("send") { s in
+        s.letters.isEmpty && s.taken.isEmpty
+      } then: { s in
+        s.letters.send(Letter(from: 0, to: 1, text: "a"))
+        s.letters.send(Letter(from: 0, to: 2, text: "b"))
+        s.letters.send(Letter(from: 2, to: 1, text: "c"))
+      }
+      Action("take", receiving: \.letters) { s, letter in s.taken.append(letter.text) }
+    } claims: {
+      Always("order") { s in s.taken != ["b", "c"] }
+    }
+    let sentence = try #require(try Checker(machine.lowered()).check().description.firstMatch(of: /in step .*/))
+    #expect(sentence.0.hasPrefix(#"in step 4, (from: 2, to: 1, text: "c") overtakes (from: 0, to: 1, text: "a")"#))
   }
 
   @Test func aLostMessageOvertakesNothing() throws {

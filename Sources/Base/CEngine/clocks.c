@@ -76,6 +76,8 @@ static void note_starting_times(void) {
   }
 }
 
+int64_t ce_starting_date(void) { return ce_intercept_clocks() ? startingTimes[CLOCK_REALTIME] : 0; }
+
 // MARK: Waiting
 
 // Code that waits for a clock that stands still would never end. So the clock runs again after a sleep or very many
@@ -212,4 +214,6 @@ bool ce_intercept_clocks(void) {
 }
 #else
 bool ce_intercept_clocks(void) { return false; }
+
+int64_t ce_starting_date(void) { return 0; }
 #endif

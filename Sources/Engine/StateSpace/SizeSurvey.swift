@@ -182,7 +182,7 @@ package final class SizeSurvey {
     var advice: [String] = []
     if summary.isGrowing {
       let counter = if case .list = field.layout.kind { "" } else { ", or make it a Counter if only its order matters" }
-      advice.append("\(field.name) keeps growing: bound it with a guard or a state constraint\(counter)")
+      advice.append("\(field.name) is still growing: if nothing bounds it, add a guard or a state constraint\(counter)")
     }
     if summary.factor >= 2 && canBecomeGhost(field) && behaveAlike(pairs, ignoring: field) {
       advice.append("\(field.name) seems only to record history: if so, mark it with @Ghost")

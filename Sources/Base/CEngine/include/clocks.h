@@ -31,6 +31,9 @@ bool ce_intercept_clocks(void);
 bool ce_has_read_clock(void);
 bool ce_has_read_starting_time(void);
 
+/// The starting time of the wall clock, in nanoseconds since 1970.
+int64_t ce_starting_date(void);
+
 /// The monotonic clock in nanoseconds, for code of the engine that may run inside a specification.
 int64_t ce_real_time(void);
 

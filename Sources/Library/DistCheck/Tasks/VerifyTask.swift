@@ -33,7 +33,7 @@ struct VerifyTask: ModelTask {
         let preview = try request.log.preview(pattern: entry?.pattern(), context: interpreter.context)
         let context = "\(entry?.name ?? "") failed before reading the first line"
         try evaluate(context) { try interpreter.begin(preview) }.mapError(Event.Failure.reading).get()
-        if !hasBegun { channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds) }
+        if !hasBegun { channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds, memory: request.memory) }
         hasBegun = true
         return interpreter
       }

@@ -40,7 +40,7 @@ enum AmbientInput: CaseIterable {
       : "\(subject) draws random numbers; the verdict assumes that they do not affect the behaviour"
   }
 
-  private static var variantCount: Int { 32 }
+  private var variantCount: Int { self == .clock ? FixedClock.movements.count : 32 }
 
   /// Runs the body with one value of this input, while the other inputs stay fixed. In variant 0, all are as a model
   /// with fixed inputs sees them.
@@ -64,7 +64,7 @@ enum AmbientInput: CaseIterable {
   /// if the hash changes even with the same input.
   func cause(of hash: () -> UInt64) -> ce_fault? {
     let expected = fixed(variant: 0, hash)
-    guard let variant = (1..<Self.variantCount).first(where: { fixed(variant: $0, hash) != expected }),
+    guard let variant = (1..<variantCount).first(where: { fixed(variant: $0, hash) != expected }),
       (0..<8).allSatisfy({ _ in fixed(variant: 0, hash) == expected })
     else { return nil }
 

@@ -24,7 +24,7 @@ package enum FixedClock {
   static func run<Result>(variant: Int, movedRead: Int?, _ body: () -> Result) -> Result {
     let settings = settings
     let outer = settings.pointee
-    let (offset, tick) = movement(inVariant: variant)
+    let (offset, tick) = movements[variant]
     settings.pointee.isFixed = true
     settings.pointee.offset = offset
     settings.pointee.tick = tick
@@ -34,17 +34,17 @@ package enum FixedClock {
     return body()
   }
 
-  /// Deadlines can be anywhere from microseconds to fifty years away, in either direction. The ticks change the time that
-  /// passes within one step. All amounts are in nanoseconds, and are odd in every unit.
-  private static func movement(inVariant variant: Int) -> (offset: Int64, tick: Int64) {
+  /// The variants of the time. A tick changes the time that passes within one step. All amounts are in nanoseconds.
+  static let movements: [(offset: Int64, tick: Int64)] = {
+    // Each amount is odd in every unit. Deadlines can be from microseconds to fifty years away, in either direction.
     func amount(_ power: Int) -> Int64 { (0..<power).reduce(1_001) { amount, _ in amount * 7 + 2 } }
-    return switch variant {
-    case 0: (0, 0)
-    case ...18: (amount(variant), 0)
-    case ...25: (-amount(2 * (variant - 18) + 4), 0)
-    default: (0, amount(3 * (variant - 26)))
-    }
-  }
+    let distances = [0] + (1...18).map(amount) + stride(from: 6, through: 18, by: 2).map { -amount($0) }
+
+    // Fake clocks often start at the epoch of Unix or of Foundation, and a step may compare the real time with theirs.
+    let seconds: [Int64] = [0, 1, 10, 100, 1_000, 10_000, 100_000, 1_000_000]
+    let dates = [0, 978_307_200].flatMap { epoch in seconds.map { (epoch + $0) * 1_000_000_000 - ce_starting_date() } }
+    return (distances + dates).map { ($0, 0) } + (0..<6).map { (0, amount(3 * $0)) }
+  }()
 
   /// Runs the body, and returns the stack trace of its read of a clock at some position, if there is one.
   static func read(_ position: Int, in body: () -> Void) -> ce_fault? {

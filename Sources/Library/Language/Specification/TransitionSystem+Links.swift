@@ -42,9 +42,9 @@ extension DeclaredNetwork {
     let receivers = forms.filter { $0.sender == nil && $0.receiver != nil }
     let cases = receivers.map { $0.cases.joined(separator: ".") }.joined(separator: ", ")
 
-    var rules = pairs.isEmpty ? [] : ["one for each pair of the fields from and to"]
+    var rules = pairs.isEmpty ? [] : ["one for each pair of `from` and `to`"]
     if !receivers.isEmpty {
-      rules.append("one for each value of the field to" + (receivers.count == forms.count ? "" : " in \(cases)"))
+      rules.append("one for each value of `to`" + (receivers.count == forms.count ? "" : " in \(cases)"))
     }
     if pairs.count + receivers.count < forms.count {
       rules.append(rules.isEmpty ? "one for all messages" : "one for all other messages")
