@@ -55,6 +55,66 @@ import Testing
       #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)
     }
 
+    @Test(arguments: [(60, 7), (86_400 / 3_600, 3), (7, 5)])
+    func aTimeOfTheDayOrWeekIsRefused(period: Int, position: Int) throws {
+      let unit = period == 60 ? 1 : period == 7 ? 86_400 : 3_600
+      let machine = Machine(Holder(field: false)) {
+        Action("read") { s in s.field = Int(Date().timeIntervalSince1970) / unit % period == position }
+      }
+      #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)
+    }
+
+    @Test func aMonotonicClockIsNotSetBack() throws {
+      let launch = FixedClock.atStartingTime { unlessFailing { DispatchTime.now().uptimeNanoseconds }! }
+      let machine = Machine(Holder(field: false)) {
+        Action("log") { s in
+          _ = "\(DispatchTime.now().uptimeNanoseconds - launch)"
+          s.field.toggle()
+        }
+      }
+      #expect(try check(machine).verdict == .holds)
+    }
+
+    /// The starting time is in the past, so the kernel must not see a deadline that comes from it.
+    @Test func aWaitDuringSetupLastsAsLongAsItShould() throws {
+      let before = ContinuousClock.now
+      let result = FixedClock.atStartingTime {
+        unlessFailing { DispatchSemaphore(value: 0).wait(timeout: .now() + .milliseconds(20)) }
+      }
+      #expect(result == .timedOut)
+      #expect(ContinuousClock.now - before >= .milliseconds(19))
+    }
+
+    /// If the kernel saw the moved deadlines, the test would wait for years.
+    @Test func aWaitInAStepIsNotProlonged() throws {
+      let machine = Machine(Holder(field: false)) {
+        Action("wait") { s in
+          _ = DispatchSemaphore(value: 0).wait(timeout: .now() + .microseconds(50))
+          s.field.toggle()
+        }
+      }
+      let result = try check(machine)
+      #expect(result.verdict == .holds)
+      #expect(!result.description.contains("did not finish"))
+    }
+
+    @Test func aFrequentLogDoesNotHideALateGuard() throws {
+      let deadline = Date() + 3_600
+      let machine = Machine(Holder(field: 0)) {
+        Action("count", for: 0..<8) { s, _ in
+          s.field < 3_000
+        } then: { s, _ in
+          _ = Date()
+          s.field += 1
+        }
+        Action("expire") { s in
+          s.field == 2_900 && Date() > deadline
+        } then: { _ in
+        }
+      }
+      #expect(try check(machine).fault?.place == "action expire")
+    }
+
     @Test func aStoredTimeIsRefused() throws {
       let machine = Machine(Holder(field: [Date]())) { Action("stamp") { s in s.field = [Date()] } }
       #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)

@@ -15,6 +15,7 @@ import Testing
 
     struct State {
       var primary: Node
+      var stale: Node
       var reads: UInt8 = 0
       var writes: UInt8 = 0
       var scans: UInt8 = 0
@@ -28,11 +29,13 @@ import Testing
     var isMessage: Bool = false
 
     var initial: Initial<State> {
-      for node in Node.all { start(node) }
+      for primary in Node.all {
+        for stale in Node.all where stale != primary { start(State(primary: primary, stale: stale)) }
+      }
     }
 
-    private func start(_ node: Node) -> State {
-      var state = State(primary: node)
+    private func start(_ state: State) -> State {
+      var state = state
       if isMessage { for message in [Message.ping(note!), .takeOver] { state.network.send(message) } }
       return state
     }
@@ -114,7 +117,7 @@ import Testing
   }
 
   @Test(.needs(.fullSize)) func aLossySearchSamplesToo() throws {
-    let result = try search(Failover<Bool>(mistake: .firstOther)) { $0.lossy = .hashCompaction(bits: 60) }
+    let result = try search(Failover<Bool>(mistake: .firstOther)) { $0.lossy = .hashCompaction(bits: 32) }
     expectAsymmetry(result, in: "action Failover")
   }
 
@@ -160,7 +163,7 @@ import Testing
   /// The step reads the memory of the network directly, which the cache cannot see.
   @Test func theStepCacheIsComparedOnARareStep() throws {
     struct State {
-      var isDone = false
+      var sum = 0
       var network = Network<64, Note>(.unordered)
     }
     struct Note: NetworkMessage { var numbers: [Int] }
@@ -170,10 +173,10 @@ import Testing
     let machine = Machine(first) {
       Action("drop", receiving: \.network) { _, _ in }
       Action("finish") { s in
-        !s.isDone && s.network.count == 1
+        s.sum == 0 && s.network.count == 1
       } then: { s in
         // A sealed network holds no message, but answers `count` as if it had them.
-        s.isDone = withUnsafeBytes(of: s.network) { $0.prefix(8).contains { $0 != 0 } }
+        s.sum = withUnsafeBytes(of: s.network) { $0.reduce(1) { $0 + Int($1) } }
       }
     }
     var system = try machine.lowered()

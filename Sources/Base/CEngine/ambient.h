@@ -1,5 +1,5 @@
 // Shared by the code that intercepts clocks and random numbers.
 #pragma once
 
-/// Makes the next `ce_take_ambient_read` of this thread return true.
+/// Counts a read for `ce_take_ambient_read` and `ce_take_notable_read`.
 void ce_note_ambient_read(void);

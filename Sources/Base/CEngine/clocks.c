@@ -13,8 +13,16 @@
 
 #define BILLION INT64_C(1000000000)
 
+/// How often the code at one site, which is a hash of its callers, has read a clock or drawn a random number.
+typedef struct {
+  uint64_t site;
+  uint64_t count;
+} read_count;
+
 static _Thread_local ce_clock current;
 static _Thread_local bool hasAmbientRead;
+static _Thread_local bool hasNotableRead;
+static _Thread_local read_count readCounts[256];
 static bool hasReadClock;
 static bool hasReadStartingTime;
 static bool hasStartedThread;
@@ -28,7 +36,23 @@ bool ce_has_read_starting_time(void) { return __atomic_load_n(&hasReadStartingTi
 
 bool ce_has_started_thread(void) { return __atomic_load_n(&hasStartedThread, __ATOMIC_RELAXED); }
 
-void ce_note_ambient_read(void) { hasAmbientRead = true; }
+void ce_note_ambient_read(void) {
+  hasAmbientRead = true;
+  void *callers[10];
+  uint64_t site = 0;
+  for (int k = ce_return_addresses(callers, 10); k > 0; k--) site = (site ^ (uintptr_t)callers[k - 1]) * 0x9E3779B97F4A7C15;
+  // A site that takes the entry of another starts to count again, so a collision never hides a first read.
+  read_count *entry = &readCounts[site >> 56];
+  if (entry->site != site) *entry = (read_count){.site = site};
+  entry->count += 1;
+  if ((entry->count & (entry->count - 1)) == 0) hasNotableRead = true;
+}
+
+bool ce_take_notable_read(void) {
+  bool result = hasNotableRead;
+  hasNotableRead = false;
+  return result;
+}
 
 bool ce_take_ambient_read(void) {
   bool result = hasAmbientRead;
@@ -47,10 +71,12 @@ int64_t ce_real_time(void) { return real_time(CLOCK_MONOTONIC); }
 #if defined(__linux__)
 #include <dlfcn.h>
 #include <pthread.h>
+#include <semaphore.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/auxv.h>
 #include <sys/time.h>
+#include <unistd.h>
 
 static void set_flag(bool *flag) {
   if (!__atomic_load_n(flag, __ATOMIC_RELAXED)) __atomic_store_n(flag, true, __ATOMIC_RELAXED);
@@ -80,26 +106,65 @@ int64_t ce_starting_date(void) { return ce_intercept_clocks() ? startingTimes[CL
 
 // MARK: Waiting
 
-// Code that waits for a clock that stands still would never end. So the clock runs again after a sleep or very many
+// Code that waits for a clock that stands still would never end. So the clock runs again after a wait or very many
 // reads, until the thread next enters or leaves the specification.
 
 enum { mostReads = 100000 };
 
-static _Thread_local uint64_t waitingSince;
-static _Thread_local int64_t waitingReads;
+typedef struct {
+  uint64_t evaluation;
+  int64_t reads;
+  int64_t start;        // the real time at which the clock began to run again, or 0
+  int64_t lead;         // how far the latest read was ahead of its real clock
+  int64_t leadOfDate;   // the same for the wall clock
+} waiting;
 
-static int64_t *reads_of_this_evaluation(void) {
+static waiting *waiting_of_this_evaluation(void) {
+  static _Thread_local waiting state;
   uint64_t now = ce_crossings + ce_guards;
-  if (waitingSince != now) waitingReads = 0;
-  waitingSince = now;
-  return &waitingReads;
+  if (state.evaluation != now) state = (waiting){.evaluation = now};
+  return &state;
+}
+
+static waiting *begin_waiting(void) {
+  waiting *state = waiting_of_this_evaluation();
+  if (state->start == 0) state->start = ce_real_time();
+  return state;
+}
+
+static struct timespec timespec_of(int64_t time) {
+  return time < 0 ? (struct timespec){0} : (struct timespec){.tv_sec = time / BILLION, .tv_nsec = time % BILLION};
+}
+
+/// The kernel compares a deadline with the real clock.
+static struct timespec real_deadline(const struct timespec *deadline, int64_t lead) {
+  bool isDistant = deadline->tv_sec < 0 || deadline->tv_sec > INT64_MAX / BILLION / 2;
+  return lead == 0 || isDistant ? *deadline : timespec_of(deadline->tv_sec * BILLION + deadline->tv_nsec - lead);
 }
 
 static int (*realSleep)(const struct timespec *, struct timespec *);
+static int (*realSemaphoreWait)(sem_t *, const struct timespec *);
+static int (*realConditionWait)(pthread_cond_t *, pthread_mutex_t *, const struct timespec *);
 
 static int intercept_sleep(const struct timespec *duration, struct timespec *remaining) {
-  *reads_of_this_evaluation() = mostReads;
+  begin_waiting();
   return realSleep(duration, remaining);
+}
+
+static int intercept_short_sleep(useconds_t microseconds) {
+  struct timespec duration = timespec_of(microseconds * INT64_C(1000));
+  return intercept_sleep(&duration, NULL);
+}
+
+static int intercept_semaphore_wait(sem_t *semaphore, const struct timespec *deadline) {
+  struct timespec real = real_deadline(deadline, begin_waiting()->leadOfDate);
+  return realSemaphoreWait(semaphore, &real);
+}
+
+/// A condition can use any clock. Its deadline comes from the latest read.
+static int intercept_condition_wait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *deadline) {
+  struct timespec real = real_deadline(deadline, begin_waiting()->lead);
+  return realConditionWait(condition, mutex, &real);
 }
 
 // MARK: Reading
@@ -107,7 +172,7 @@ static int intercept_sleep(const struct timespec *duration, struct timespec *rem
 /// Returns how far from the starting time this read of a step or a property is.
 static int64_t note_read(void) {
   set_flag(&hasReadClock);
-  hasAmbientRead = true;
+  ce_note_ambient_read();
   int64_t position = current.position++;
   if (current.watchedRead == current.position) {
     current.read = (ce_fault){.isInEvaluation = true};
@@ -126,11 +191,16 @@ static int intercept_clock(clockid_t id, struct timespec *result) {
   int64_t shift = isInSetup ? 0 : note_read();
   if (!isInSetup && !current.isFixed) return status;
 
-  int64_t time = startingTimes[id] + shift;
-  if (time < 0) time = 0;
-  bool isWaiting = ++*reads_of_this_evaluation() > mostReads;
-  if (isWaiting) time += result->tv_sec * BILLION + result->tv_nsec - startingTimes[id];
-  *result = (struct timespec){.tv_sec = time / BILLION, .tv_nsec = time % BILLION};
+  // Only the wall clock can be set back.
+  bool isDate = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
+  int64_t time = startingTimes[id] + (isDate || shift > 0 ? shift : 0);
+  waiting *state = waiting_of_this_evaluation();
+  if (++state->reads > mostReads) begin_waiting();
+  if (state->start != 0) time += ce_real_time() - state->start;
+
+  state->lead = time - (result->tv_sec * BILLION + result->tv_nsec);
+  if (isDate) state->leadOfDate = state->lead;
+  *result = timespec_of(time);
   return 0;
 }
 
@@ -190,15 +260,21 @@ static void install(void) {
   // If the C library or the runtime is linked statically, its functions cannot be replaced.
   void *clock = dlsym(RTLD_DEFAULT, "clock_gettime");
   realSleep = dlsym(RTLD_DEFAULT, "nanosleep");
+  realSemaphoreWait = dlsym(RTLD_DEFAULT, "sem_timedwait");
+  realConditionWait = dlsym(RTLD_DEFAULT, "pthread_cond_timedwait");
   realOnce = dlsym(RTLD_DEFAULT, "swift_once");
   realThread = dlsym(RTLD_DEFAULT, "pthread_create");
   if (clock == NULL || realSleep == NULL || realOnce == NULL || realThread == NULL) return;
+  if (realSemaphoreWait == NULL || realConditionWait == NULL) return;
 
   realClock = clock;
   note_starting_times();
   // The variables of a specification and of the modules that it imports are in the executable.
   isIntercepted = ce_rebind("swift_once", (const void *)intercept_once, (const void *)getauxval(AT_PHDR)) &&
                   ce_rebind("nanosleep", (const void *)intercept_sleep, NULL) &&
+                  ce_rebind("usleep", (const void *)intercept_short_sleep, NULL) &&
+                  ce_rebind("sem_timedwait", (const void *)intercept_semaphore_wait, NULL) &&
+                  ce_rebind("pthread_cond_timedwait", (const void *)intercept_condition_wait, NULL) &&
                   ce_rebind("pthread_create", (const void *)intercept_thread, NULL) &&
                   ce_rebind("clock_gettime", (const void *)intercept_clock, NULL) &&
                   ce_rebind("gettimeofday", (const void *)intercept_time_of_day, NULL) &&

@@ -73,11 +73,28 @@ __attribute__((unused)) static bool isProgram(void *image) {
 #endif
 }
 
+__attribute__((noinline)) int ce_return_addresses(void **addresses, int capacity) {
+  int count = 0;
+  void **frame = __builtin_frame_address(0);
+  // Code without a frame pointer leaves any value in its place, so each one has to point further up this stack.
+  while (count < capacity && (uintptr_t)(frame + 2) <= (uintptr_t)innermost) {
+    addresses[count++] = frame[1];
+    void **outer = frame[0];
+    if ((uintptr_t)outer <= (uintptr_t)frame || (uintptr_t)outer >= (uintptr_t)innermost || (uintptr_t)outer % 8) break;
+    frame = outer;
+  }
+  return count;
+}
+
 void ce_note_frames(ce_fault *fault, uintptr_t at) {
 #if __has_include(<execinfo.h>)
   // The frames of shared libraries are skipped, and unspecialised code of the standard library has many.
   void *addresses[CE_FRAMES + 24];
   int count = backtrace(addresses, CE_FRAMES + 24);
+  // The unwinder stops at a function without unwind tables, such as the one behind Foundation's `Date()`.
+  void *chain[CE_FRAMES + 24];
+  int chained = at == 0 && count < 8 ? ce_return_addresses(chain, CE_FRAMES + 24) : 0;
+  if (chained > count) memcpy(addresses, chain, sizeof(void *) * (size_t)(count = chained));
   int first = 0;
   for (int k = 0; k < count && at != 0; k++)
     if ((uintptr_t)addresses[k] == at) first = k;  // earlier frames belong to the signal handler

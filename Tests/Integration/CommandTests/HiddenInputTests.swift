@@ -5,13 +5,8 @@ import Testing
 /// The command refuses models that depend on more than their state, in ways that only it can test.
 @Suite(.timed) struct HiddenInputTests {
   private static let source: String = """
-    import Dispatch
     import DistCheckSwift
-    #if canImport(Glibc)
-      import Glibc
-    #else
-      import Darwin
-    #endif
+    import Foundation
 
     nonisolated(unsafe) private var isRegistered = false
     nonisolated(unsafe) var calls = 0
@@ -31,7 +26,7 @@ import Testing
     struct Hidden: Specification {
       enum Input: Enumeration {
         case none, temporary, twoTemporaries, initialiser, staticConstant, hashValue, global, object, captured, counter
-        case equalHashes, clock, startingTime, cRandom, turns, thread, slow
+        case equalHashes, clock, date, startingTime, cRandom, turns, thread, slow
       }
       static let start = ContinuousClock.now
       static let ring = Array(Set(["a", "b", "c"]))
@@ -69,6 +64,7 @@ import Testing
             case .object: !flag.isOn
             case .captured: !isCaptured
             case .clock: time(nil) > 0 && Self.hasExpired()
+            case .date: Self.isNearEpoch()
             case .startingTime: (Self.start - ContinuousClock().systemEpoch).components.seconds % 2 == 0
             case .cRandom: Self.number % 2 == 0
             case .turns, .thread: false
@@ -84,6 +80,7 @@ import Testing
       static let number = lrand48()
       static let queue = DispatchQueue(label: "log")
       static func hasExpired() -> Bool { ContinuousClock.now > start + .seconds(3_600) }
+      static func isNearEpoch() -> Bool { Date().timeIntervalSince1970 < 1_000 }
       func mayStop(_ s: State) -> Bool { true }
       static var models: Models {
         for input in Input.allCases { Model("\\(input)", Hidden(input: input)) }
@@ -101,6 +98,12 @@ import Testing
         Model("first of a set", Election())
         Model("given leader", Election(leader: 1))
       }
+    }
+
+    struct Long: Specification {
+      struct State: Variables { var count = 0 }
+      var actions: Actions<State> { Action("Count") { s in s.count = (s.count + 1) % 17_000 } }
+      static var models: Models { Model("long", Long()) }
     }
 
     #if os(Linux)
@@ -157,6 +160,12 @@ import Testing
     #expect(
       outcome.output.contains(
         "inputs.swift:\(try line(of: "Action(\"Use\")")): action Use: its result depends on \(cause)"))
+  }
+
+  @Test func aPartialTestOfHashValuesIsMentioned() async throws {
+    let remark = "`hashValue` was tested only in the first states"
+    #expect(try await run("long").output.contains(remark))
+    #expect(try await !run("none").output.contains(remark))
   }
 
   @Test func anEqualityWithoutAHashIsMentioned() async throws {
@@ -235,6 +244,12 @@ import Testing
       #expect(outcome.output.contains("\(place): its result depends on the real clock"))
     }
 
+    /// The function behind `Date()` has no unwind tables.
+    @Test func theLineOfADateIsNamed() async throws {
+      let place = "inputs.swift:\(try line(of: "func isNearEpoch")): action Use"
+      #expect(try await run("date").output.contains("\(place): its result depends on the real clock"))
+    }
+
     @Test func aStartingTimeIsAnAssumption() async throws {
       let outcome = try await run("startingTime")
 
@@ -247,6 +262,7 @@ import Testing
 
       #expect(outcome.code == 0)
       #expect(outcome.output.contains("were not tested, because the specification starts threads"))
+      #expect(outcome.output.contains("starts threads, whose reads of the clock were not tested"))
     }
 
     @Test func bitFieldsAreRefused() async throws {

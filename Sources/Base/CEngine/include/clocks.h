@@ -40,5 +40,8 @@ int64_t ce_real_time(void);
 /// Whether this thread has read a clock or drawn a random number in an evaluation since the last call.
 bool ce_take_ambient_read(void);
 
+/// The same, but only for the first, second, fourth, eighth read and so on of each place in the code.
+bool ce_take_notable_read(void);
+
 /// Whether a specification has started a thread, which may use its global variables at any time.
 bool ce_has_started_thread(void);

@@ -6,9 +6,6 @@ import DistCheckRuntime
 ///
 /// If the specification fails in this code, the rest of the steps are not offered. The search reports its own errors.
 final class StepSampler: WorkerFeature {
-  /// Beyond this many blocks that read the clock or random numbers, ever fewer are examined.
-  private static let examinedBlocks: Int = 16
-
   let workspace: WorkerBlock
   private let sample: StepSample
   private let stateWords: Int
@@ -19,7 +16,6 @@ final class StepSampler: WorkerFeature {
   private let fixedOrdinals: UnsafeMutablePointer<UInt64>
   private let closedOrdinals: UnsafeMutablePointer<UInt64>
   private let scan: SuccessorScan
-  private let readingBlocks: UnsafeMutablePointer<Int> = .filled(with: 0)
 
   init(_ workspace: WorkerBlock) {
     self.workspace = workspace
@@ -32,7 +28,6 @@ final class StepSampler: WorkerFeature {
 
   func deallocate() {
     scan.deallocate()
-    readingBlocks.deallocate()
     for memory in [hashes, fixedOrdinals, closedOrdinals] { memory.deallocate() }
   }
 
@@ -142,12 +137,9 @@ final class StepSampler: WorkerFeature {
   /// Whether to call `offerReaders` for the block that has just been explored.
   ///
   /// A guard that compares the real clock with a deadline may never be true, so no firing would lead the test to it.
+  /// Reads are counted for each place in the code, so a step that often logs the time does not hide such a guard.
   @inline(__always)
-  func seeksReaders() -> Bool {
-    guard ce_take_ambient_read() else { return false }
-    readingBlocks.pointee += 1
-    return readingBlocks.pointee <= Self.examinedBlocks || readingBlocks.pointee.nonzeroBitCount == 1
-  }
+  func seeksReaders() -> Bool { ce_take_notable_read() }
 
   @inline(never)
   func offerReaders(among sources: Range<Int>) {
@@ -156,7 +148,7 @@ final class StepSampler: WorkerFeature {
         for action in workspace.system.actions.indices { offerReads(of: action, inSource: source) }
       }
     }
-    _ = ce_take_ambient_read()
+    _ = ce_take_notable_read()
   }
 
   private func offerReads(of action: Int, inSource source: Int) {

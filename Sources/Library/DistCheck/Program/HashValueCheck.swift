@@ -60,6 +60,12 @@ struct HashValueCheck {
       }
       first = first ?? digest
     }
+
+    // The other processes cannot take over the search's sample, so they may miss a rare step.
+    if first?.isComplete == false && ProgramTraits.hashSeedCount > 8 {
+      found.assumptions.append(
+        (target.model.location, "`hashValue` was tested only in the first states; a late step that uses it may differ"))
+    }
   }
 
   /// Whether processes with the first seed agree, so that only the seed can have made the difference.

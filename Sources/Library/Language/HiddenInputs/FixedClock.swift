@@ -43,7 +43,9 @@ package enum FixedClock {
     // Fake clocks often start at the epoch of Unix or of Foundation, and a step may compare the real time with theirs.
     let seconds: [Int64] = [0, 1, 10, 100, 1_000, 10_000, 100_000, 1_000_000]
     let dates = [0, 978_307_200].flatMap { epoch in seconds.map { (epoch + $0) * 1_000_000_000 - ce_starting_date() } }
-    return (distances + dates).map { ($0, 0) } + (0..<6).map { (0, amount(3 * $0)) }
+    // Steps of a day, an hour, a minute and a second go through the weekdays, the hours and the seconds.
+    let positions = (1..<60).map { Int64($0) * 90_061_000_000_000 }
+    return (distances + dates + positions).map { ($0, 0) } + (0..<6).map { (0, amount(3 * $0)) }
   }()
 
   /// Runs the body, and returns the stack trace of its read of a clock at some position, if there is one.

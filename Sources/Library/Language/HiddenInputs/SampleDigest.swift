@@ -2,9 +2,13 @@ import DistCheckKernel
 
 /// Hashes of what a system does in a sample of its states, in a form that another process can read.
 package struct SampleDigest {
-  /// The outline of the system, the hash of its initial states, and then a row for each state: the hash of the state,
-  /// and a hash for each part.
+  /// The outline of the system, the hash of its initial states, whether all reachable states follow, and then a row for
+  /// each state: the hash of the state, and a hash for each part.
   package let words: [UInt64]
+
+  private static var headerLength: Int { 3 }
+
+  package var isComplete: Bool { words.count >= Self.headerLength && words[2] == 1 }
 
   package init(words: [UInt64]) { self.words = words }
 
@@ -13,8 +17,9 @@ package struct SampleDigest {
     words = SideBudget().run(.preparation, atMost: .seconds(60)) { limit in
       ValueCache.current.whileComparingCopies {
         let digest = BehaviourDigest(system)
-        var words = [digest.outline, system.hashOfInitialStates]
-        for entry in StateSample(.reachable, of: system, nil, stepLimit: stepLimit, until: limit).entries {
+        let sample = StateSample(.reachable, of: system, nil, stepLimit: stepLimit, until: limit)
+        var words = [digest.outline, system.hashOfInitialStates, sample.isComplete ? 1 : 0]
+        for entry in sample.entries {
           let hashes = digest.behaviour(in: entry.state).hashes
           if limit.isReached { break }
           words += [BehaviourDigest.hash(of: entry.state)] + hashes
@@ -42,6 +47,6 @@ package struct SampleDigest {
   }
 
   private func rows(width: Int) -> [[UInt64]] {
-    stride(from: 2, through: words.count - width, by: width).map { Array(words[$0..<$0 + width]) }
+    stride(from: Self.headerLength, through: words.count - width, by: width).map { Array(words[$0..<$0 + width]) }
   }
 }
