@@ -40,8 +40,6 @@ enum AmbientInput: CaseIterable {
       : "\(subject) draws random numbers; the verdict assumes that they do not affect the behaviour"
   }
 
-  private var variantCount: Int { self == .clock ? FixedClock.movements.count : 32 }
-
   /// Runs the body with one value of this input, while the other inputs stay fixed. In variant 0, all are as a model
   /// with fixed inputs sees them.
   private func fixed<Result>(variant: Int, movedRead: Int? = nil, _ body: () -> Result) -> Result {
@@ -62,7 +60,10 @@ enum AmbientInput: CaseIterable {
 
   /// The stack trace of a use that changes the hash when this input alone is changed. Returns nil if there is none, or
   /// if the hash changes even with the same input.
-  func cause(of hash: () -> UInt64) -> ce_fault? {
+  ///
+  /// - Parameter isThorough: Whether to try all variants of the clock, which takes three times as long.
+  func cause(of hash: () -> UInt64, isThorough: Bool = true) -> ce_fault? {
+    let variantCount = self == .clock && isThorough ? FixedClock.movements.count : 32
     let expected = fixed(variant: 0, hash)
     guard let variant = (1..<variantCount).first(where: { fixed(variant: $0, hash) != expected }),
       (0..<8).allSatisfy({ _ in fixed(variant: 0, hash) == expected })

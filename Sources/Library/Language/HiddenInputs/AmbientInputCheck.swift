@@ -10,6 +10,8 @@ struct AmbientInputCheck {
 
   /// The number of parts and states that are evaluated with all values.
   private static var workLimit: Int { 2_048 }
+  /// For each part, the number of states in which it is tested thoroughly.
+  private static var thoroughTests: Int { 16 }
 
   let input: AmbientInput
   let check: HiddenInputCheck
@@ -29,6 +31,7 @@ struct AmbientInputCheck {
     let digest = BehaviourDigest(check.system)
     // A part that uses the input in every state must not use up the work of the others.
     var work = [Int](repeating: 0, count: digest.parts.count)
+    var tests = work
     let limit = max(StepSample.firingsPerAction, Self.workLimit / digest.parts.count)
 
     for (index, entry) in check.sample.entries.enumerated() where !check.limit.isReached {
@@ -39,14 +42,15 @@ struct AmbientInputCheck {
         func hash() -> UInt64 { digest.evaluate(number, in: entry.state, given: behaviour).hash }
         guard input.firstUse(in: { _ = hash() }) != nil else { continue }
 
-        if !entry.isRare || work[number] == 0 { work[number] += 1 }
-        if let use = input.cause(of: hash) {
+        tests[number] += 1
+        if !entry.isRare { work[number] += 1 }
+        if let use = input.cause(of: hash, isThorough: tests[number] <= Self.thoroughTests) {
           throw blaming(use, Difference(place: part.name, location: part.location, state: index))
         }
         check.assume(input.assumption(about: part.name), at: part.location)
       }
     }
-    return work.contains { $0 > 0 }
+    return tests.contains { $0 > 0 }
   }
 
   /// Returns whether setting up the model uses the input.

@@ -34,7 +34,7 @@ package enum FixedClock {
     return body()
   }
 
-  /// The variants of the time. A tick changes the time that passes within one step. All amounts are in nanoseconds.
+  /// The variants of the time, with the most telling first. A tick changes the time that passes within one step. All amounts are in nanoseconds.
   static let movements: [(offset: Int64, tick: Int64)] = {
     // Each amount is odd in every unit. Deadlines can be from microseconds to fifty years away, in either direction.
     func amount(_ power: Int) -> Int64 { (0..<power).reduce(1_001) { amount, _ in amount * 7 + 2 } }
@@ -45,7 +45,7 @@ package enum FixedClock {
     let dates = [0, 978_307_200].flatMap { epoch in seconds.map { (epoch + $0) * 1_000_000_000 - ce_starting_date() } }
     // Steps of a day, an hour, a minute and a second go through the weekdays, the hours and the seconds.
     let positions = (1..<60).map { Int64($0) * 90_061_000_000_000 }
-    return (distances + dates + positions).map { ($0, 0) } + (0..<6).map { (0, amount(3 * $0)) }
+    return distances.map { ($0, 0) } + (0..<6).map { (0, amount(3 * $0)) } + (dates + positions).map { ($0, 0) }
   }()
 
   /// Runs the body, and returns the stack trace of its read of a clock at some position, if there is one.
