@@ -34,7 +34,7 @@ extension Model {
     }
     if ProgramTraits.ownsProcess && ce_has_read_starting_time() {
       found.assumptions.append(
-        (location, "the model reads the clock when it is set up; the verdict assumes that any starting time would do"))
+        (location, "the file reads the clock to set up a model; the verdict assumes that any starting time would do"))
     }
     return found
   }
