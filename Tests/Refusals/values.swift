@@ -144,11 +144,13 @@ struct Ring: Specification {
 }
 
 struct Gambling: Specification {
+  nonisolated(unsafe) static var isHeads = false
   struct State: BitwiseCopyable { var count: Bounded<0, 9> = 0 }
   var initial: Initial<State> { State() }
   var actions: Actions<State> {
     Action("Count") { s in
-      s.count < 9 && Bool.random()
+      Self.isHeads.toggle()
+      return s.count < 9 && Self.isHeads
     } then: { s in
       s.count += 1
     }

@@ -128,7 +128,7 @@ import Testing
     let warning = try #require(shared.published["links"].array.first?["warning"].string)
     #expect(
       warning.hasPrefix(
-        #"the request (from: 0, to: 0, text: "get") and the answer (from: 0, to: 0, text: "ok") share a link"#))
+        #"(from: 0, to: 0, text: "get") and its answer (from: 0, to: 0, text: "ok") share a link"#))
     #expect(shared.remarks(.plain).contains(warning))
     #expect(Report(shared.json)?.facts.links == shared.facts.links)
     #expect(try exchange(server: 1, answer).facts.links.map(\.warning) == [nil])

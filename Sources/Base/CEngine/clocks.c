@@ -182,6 +182,11 @@ static int64_t note_read(void) {
   return current.offset + current.tick * (position < 64 ? position : 64);
 }
 
+static bool is_in_dispatch(void *code) {
+  Dl_info info;
+  return dladdr(code, &info) != 0 && info.dli_fname != NULL && strstr(info.dli_fname, "libdispatch") != NULL;
+}
+
 static int intercept_clock(clockid_t id, struct timespec *result) {
   int status = realClock(id, result);
   bool isInSetup = current.setupDepth > 0 && ce_is_guarded();
@@ -191,9 +196,13 @@ static int intercept_clock(clockid_t id, struct timespec *result) {
   int64_t shift = isInSetup ? 0 : note_read();
   if (!isInSetup && !current.isFixed) return status;
 
-  // Only the wall clock can be set back.
+  // Code may rely on a monotonic clock never being earlier than a time that it has stored.
   bool isDate = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
-  int64_t time = startingTimes[id] + (isDate || shift > 0 ? shift : 0);
+  if (shift < 0 && !isDate && ce_has_read_starting_time()) shift = 0;
+  // Dispatch hands its deadlines to other threads, which would wait for the real clock to reach them.
+  if (shift != 0 && ce_has_started_thread() && is_in_dispatch(__builtin_return_address(0))) shift = 0;
+
+  int64_t time = startingTimes[id] + shift < 0 ? 0 : startingTimes[id] + shift;
   waiting *state = waiting_of_this_evaluation();
   if (++state->reads > mostReads) begin_waiting();
   if (state->start != 0) time += ce_real_time() - state->start;

@@ -26,7 +26,7 @@ import Testing
     struct Hidden: Specification {
       enum Input: Enumeration {
         case none, temporary, twoTemporaries, initialiser, staticConstant, hashValue, global, object, captured, counter
-        case equalHashes, clock, date, startingTime, cRandom, turns, thread, slow
+        case equalHashes, clock, date, uptime, timer, startingTime, cRandom, turns, thread, slow
       }
       static let start = ContinuousClock.now
       static let ring = Array(Set(["a", "b", "c"]))
@@ -65,21 +65,28 @@ import Testing
             case .captured: !isCaptured
             case .clock: time(nil) > 0 && Self.hasExpired()
             case .date: Self.isNearEpoch()
+            case .uptime: ProcessInfo.processInfo.systemUptime < 2
+            case .timer: Self.waitForTimer() && Self.isNearEpoch()
             case .startingTime: (Self.start - ContinuousClock().systemEpoch).components.seconds % 2 == 0
             case .cRandom: Self.number % 2 == 0
             case .turns, .thread: false
             case .slow: Array(Set(0..<8)) != Array(Set(0..<8)) && sleep(600) != 0
             }
         }
-        Action("Route", for: 0..<2) { s, _ in input == .turns } then: { s, _ in
+        Action("Route", for: 0..<2) { s, _ in input == .turns } then: { s, route in
           turn += 1
-          s.isBad = turn % 2 == 0
+          s.isBad = route == 0 && turn % 2 == 0
         }
         Action("Log") { s in input == .thread } then: { s in Self.queue.async { calls += 1 } }
       }
       static let number = lrand48()
       static let queue = DispatchQueue(label: "log")
       static func hasExpired() -> Bool { ContinuousClock.now > start + .seconds(3_600) }
+      static func waitForTimer() -> Bool {
+        let done = DispatchSemaphore(value: 0)
+        queue.asyncAfter(deadline: .now() + .microseconds(100)) { done.signal() }
+        return done.wait(timeout: .distantFuture) == .success
+      }
       static func isNearEpoch() -> Bool { Date().timeIntervalSince1970 < 1_000 }
       func mayStop(_ s: State) -> Bool { true }
       static var models: Models {
@@ -250,6 +257,11 @@ import Testing
       #expect(try await run("date").output.contains("\(place): its result depends on the real clock"))
     }
 
+    /// A timer whose deadline had been moved would stall the test before it reached the time that matters.
+    @Test(arguments: ["uptime", "timer"]) func anEarlyTimeIsTried(model: String) async throws {
+      #expect(try await run(model).output.contains("action Use: its result depends on the real clock"))
+    }
+
     @Test func aStartingTimeIsAnAssumption() async throws {
       let outcome = try await run("startingTime")
 
@@ -262,7 +274,7 @@ import Testing
 
       #expect(outcome.code == 0)
       #expect(outcome.output.contains("were not tested, because the specification starts threads"))
-      #expect(outcome.output.contains("starts threads, whose reads of the clock were not tested"))
+      #expect(outcome.output.contains("`DispatchTime` and their reads of the clock were not tested"))
     }
 
     @Test func bitFieldsAreRefused() async throws {

@@ -39,9 +39,9 @@ extension TransitionSystem {
           nearStart: min(steps, 500), inWalks: walks ? min(steps / 10, 1500) : 0, firings: firings)
       else { continue }
       links[index].warning =
-        "the request \(request) and the answer \(reply) share a link of \(network.name), so neither direction can "
-        + "overtake the other. That is right for a node that sends to itself. Give two different nodes different "
-        + "addresses. Declaring `var link: Int` ends this warning"
+        "\(request) and its answer \(reply) share a link of \(network.name), so neither direction can overtake the "
+        + "other. If they travel between two nodes, give the nodes different addresses. If one node sends to itself, "
+        + "declare `var link: Int` to confirm the links"
     }
     return links
   }

@@ -42,7 +42,7 @@ enum AmbientInput: CaseIterable {
 
   /// Runs the body with one value of this input, while the other inputs stay fixed. In variant 0, all are as a model
   /// with fixed inputs sees them.
-  private func fixed<Result>(variant: Int, movedRead: Int? = nil, _ body: () -> Result) -> Result {
+  func fixed<Result>(variant: Int, movedRead: Int? = nil, _ body: () -> Result) -> Result {
     FixedRandomNumbers.fromStart(
       ofSequence: self == .randomNumbers ? UInt64(variant) : 0, uuids: self == .uuids ? UInt64(variant) : 0
     ) {
@@ -61,9 +61,9 @@ enum AmbientInput: CaseIterable {
   /// The stack trace of a use that changes the hash when this input alone is changed. Returns nil if there is none, or
   /// if the hash changes even with the same input.
   ///
-  /// - Parameter isThorough: Whether to try all variants of the clock, which takes three times as long.
+  /// - Parameter isThorough: Whether to try all variants of the clock, or eight times as many sequences of numbers.
   func cause(of hash: () -> UInt64, isThorough: Bool = true) -> ce_fault? {
-    let variantCount = self == .clock && isThorough ? FixedClock.movements.count : 32
+    let variantCount = !isThorough || self == .uuids ? 32 : self == .clock ? FixedClock.movements.count : 256
     let expected = fixed(variant: 0, hash)
     guard let variant = (1..<variantCount).first(where: { fixed(variant: $0, hash) != expected }),
       (0..<8).allSatisfy({ _ in fixed(variant: 0, hash) == expected })

@@ -35,9 +35,8 @@ struct AmbientInputCheck {
     let limit = max(StepSample.firingsPerAction, Self.workLimit / digest.parts.count)
 
     for (index, entry) in check.sample.entries.enumerated() where !check.limit.isReached {
-      var behaviour = BehaviourDigest.Behaviour(isWithinConstraint: true)
-      guard input.firstUse(in: { behaviour = digest.behaviour(in: entry.state) }) != nil else { continue }
-
+      // A stack trace is slow, so only the parts that have work left are watched.
+      let behaviour = input.fixed(variant: 0) { digest.behaviour(in: entry.state) }
       for (number, part) in digest.parts.enumerated() where work[number] < limit || entry.isRare {
         func hash() -> UInt64 { digest.evaluate(number, in: entry.state, given: behaviour).hash }
         guard input.firstUse(in: { _ = hash() }) != nil else { continue }

@@ -30,7 +30,8 @@ extension Model {
     if repeatsUUIDs { found.warnings.append((location, FixedRandomNumbers.sameUUIDs)) }
     if ProgramTraits.mayReadClock && !FixedClock.isAvailable { budget.note(.init(.clock, .unavailable)) }
     if ProgramTraits.ownsProcess && ProgramTraits.mayReadClock && ce_has_started_thread() {
-      found.assumptions.append((location, "the model starts threads, whose reads of the clock were not tested"))
+      found.assumptions.append(
+        (location, "the model starts threads, so `DispatchTime` and their reads of the clock were not tested"))
     }
     if ProgramTraits.ownsProcess && ce_has_read_starting_time() {
       found.assumptions.append(
