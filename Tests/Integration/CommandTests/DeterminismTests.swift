@@ -26,7 +26,7 @@ import Testing
 
       struct Hidden: Specification {
         enum Trouble: Enumeration {
-          case none, guards, effect, always, sometimes, step, temporal, constraint, mayStop, captured, late
+          case none, guards, effect, always, sometimes, step, temporal, constraint, mayStop, captured, late, random
         }
         var trouble = Trouble.none
         struct State: BitwiseCopyable {
@@ -37,10 +37,11 @@ import Testing
         var actions: Actions<State> {
           var taken = 0
           Action("Up") { s in
-            (trouble != .guards || Bool.random()) && s.n < 9 && (trouble != .late || fresh())
+            (trouble != .guards || odd()) && s.n < 9 && (trouble != .late || fresh())
           } then: { s in
             s.n += 1
-            if trouble == .effect { s.mark = Bool.random() }
+            if trouble == .effect { s.mark = odd() }
+            if trouble == .random { s.mark = Bool.random() }
             if trouble == .captured {
               taken += 1
               s.mark = taken % 2 == 1
@@ -98,6 +99,12 @@ import Testing
     let outcome = try await run("--model guards \(options)")
     #expect(outcome.code == 75)
     #expect(outcome.output.contains("action Up: it is not deterministic"))
+  }
+
+  @Test func aRandomNumberIsNamedAsTheCause() async throws {
+    let outcome = try await run("--model random --threads 1")
+    #expect(outcome.code == 75)
+    #expect(outcome.output.contains("action Up: its result depends on a random number"))
   }
 
   /// Some states are evaluated again later, to detect nondeterminism that does not show at once.
