@@ -26,7 +26,7 @@ let package = Package(
   products: [
     .library(name: "DistCheck", targets: ["DistCheck", "DistCheckSwift"]),
     // The static library that an installed `distcheck` links each specification with.
-    .library(name: "DistCheckArchive", type: .static, targets: ["DistCheck", "DistCheckSwift"]),
+    .library(name: "DistCheckArchive", type: .static, targets: ["DistCheck", "DistCheckFlat", "DistCheckSwift"]),
     .executable(name: "distcheck", targets: ["distcheck-cli"]),
   ],
   dependencies: [
@@ -98,6 +98,7 @@ let package = Package(
         "Simulation", "StateSpace", "Symbolic", "System",
       ]), path: "Sources/Library/DistCheck"),
     .target(name: "DistCheckSwift", dependencies: ["DistCheck"], path: "Sources/Library/DistCheckSwift"),
+    .module("Library/Flat", uses: ["CEngine", "Kernel", "Language"]),
 
     .module("Released/Core", uses: ["Kernel", "Scenarios"]),
     .module(
@@ -128,7 +129,7 @@ let package = Package(
     // The name differs from the library's, so that their build folders do not collide on a case-insensitive file
     // system. The command does not import the library, but compiles specifications against it.
     .executableTarget(
-      name: "distcheck-cli", dependencies: ["DistCheckCommandLine", "DistCheck", "DistCheckSwift"],
+      name: "distcheck-cli", dependencies: ["DistCheckCommandLine", "DistCheck", "DistCheckFlat", "DistCheckSwift"],
       path: "Sources/Command/distcheck-cli"),
 
     // The specifications that tests import.

@@ -82,9 +82,7 @@ void ce_sort_elements(void *elements, ptrdiff_t count, ptrdiff_t stride) {
 
 // MARK: The cache of each thread
 
-static _Thread_local void *cacheOfThread;
-
-void *ce_value_cache(void) { return cacheOfThread; }
+_Thread_local void *ce_value_cache_of_thread;
 
 void ce_set_value_cache(void *cache, void (*destroy)(void *)) {
   static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -95,5 +93,5 @@ void ce_set_value_cache(void *cache, void (*destroy)(void *)) {
   if (!hasKey) hasKey = pthread_key_create(&key, destroy) == 0;
   if (hasKey) pthread_setspecific(key, cache);
   pthread_mutex_unlock(&lock);
-  cacheOfThread = cache;
+  ce_value_cache_of_thread = cache;
 }

@@ -84,10 +84,6 @@ public struct Checker {
     -> CheckResult
   {
     let plan = plan
-    let footprints = plan.isOn(.stepCache) ? system.footprintControl(under: options.tables) : nil
-    footprints?.begin(options.tables)
-    defer { footprints?.end() }
-
     var result = try following(plan).abstractly { checker, isFirst throws(Failure) in
       try checker.limitingGrowth { checker throws(Failure) in
         try checker.completed { checker throws(Failure) in try search(checker, isFirst) }
@@ -99,7 +95,6 @@ public struct Checker {
     result.facts.isSymmetrySampled =
       plan.isOn(.symmetry)
       && (plan.isOn(.anyMessages) || !plan.isOn(.selfCheck) && result.distinctStates >= SampleChecks.allOrbitsTested)
-    if let footprints { result.facts.stepCache = footprints.statistics }
     if options.tables.use == .always, !plan.isOn(.stepCache), let reason = plan.reason(against: .tables) {
       result.facts.tables = TableStatistics(obstacle: reason)
     }

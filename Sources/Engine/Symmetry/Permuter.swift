@@ -16,6 +16,10 @@ struct Permuter {
   /// The links are unmanaged, because all threads would contend for their reference counts.
   private let links: UnsafeMutableBufferPointer<Unmanaged<Layout.Links>>
   private let elementImages: ElementImages?
+  private let pooledPrograms: ElementPrograms
+  private let pooledImages: PooledImages?
+  /// Whether the program is that of a pooled value's elements, and not that of a state.
+  private var isInPooledValue: Bool = false
   private let programCount: Int
   private let element: UnsafeMutableRawPointer
   /// The permutation: for each identity, the number of its image within its kind. A kind has at most 64 identities.
@@ -31,6 +35,8 @@ struct Permuter {
     program = memory.copy(of: symmetry.program).baseAddress!
     links = memory.copy(of: tables.links.map(Unmanaged.passUnretained))
     elementImages = compiled != nil && symmetry.elementSize > 1 ? ElementImages(in: memory) : nil
+    pooledPrograms = ElementPrograms(tables, in: memory)
+    pooledImages = PooledImages(symmetry, in: memory)
     element = UnsafeMutableRawPointer(memory.allocate(symmetry.elementSize) as UnsafeMutablePointer<UInt8>)
     images = memory.copy(of: symmetry.kinds.flatMap { Array(0..<UInt8($0.count)) }).baseAddress!
   }
@@ -153,22 +159,72 @@ struct Permuter {
   private func runPooled(
     _ operation: UnsafeMutablePointer<SymmetryOperation>, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer
   ) {
-    guard let (content, elements) = tables.elements(of: operation, at: source) else { return }
-    var inner = self
-    inner.program = elements.operations.baseAddress!
+    let number = source.loadUnaligned(as: UInt64.self)
+    guard number != 0 else { return }
+    let key = PooledImages.Key(
+      original: number, permutation: PooledImages.word(for: images, count: identityCount), type: operation.pointee.table)
+    if let known = pooledImages?.image(of: key) { return target.storeBytes(of: known, as: UInt64.self) }
+    guard let (content, elements) = pooledPrograms.elements(of: operation, at: source) else { return }
 
+    if let entries = content.entries(ofStride: elements.stride) {
+      // The result is not remembered, because it may be a draft.
+      return target.storeBytes(of: image(of: entries, elements, key), as: UInt64.self)
+    }
+    let image = image(of: content, elements)
+    pooledImages?.remember(image, of: key)
+    target.storeBytes(of: image, as: UInt64.self)
+  }
+
+  private func image(
+    of entries: UnsafeBufferPointer<ce_place>, _ elements: SymmetryTables.ElementProgram, _ whole: PooledImages.Key
+  ) -> UInt64 {
+    withUnsafeTemporaryAllocation(of: ce_place.self, capacity: Int(CE_MOST_LISTED)) { buffer in
+      let places = buffer.baseAddress.unsafelyUnwrapped
+      for index in entries.indices {
+        let key = PooledImages.Key(original: UInt64(entries[index]), permutation: whole.permutation, type: ~whole.type)
+        places[index] = ce_place(truncatingIfNeeded: pooledImages?.image(of: key) ?? image(ofEntry: key, elements))
+      }
+      if elements.isSorted { ce_sort_entries(places, entries.count, elements.stride) }
+      return PooledContent(
+        entries: places, count: entries.count, stride: elements.stride, mayBeDraft: !isInPooledValue
+      ).number
+    }
+  }
+
+  @inline(never)
+  private func image(ofEntry key: PooledImages.Key, _ elements: SymmetryTables.ElementProgram) -> UInt64 {
+    let place = withUnsafeTemporaryAllocation(byteCount: elements.stride, alignment: 16) { image in
+      permute(element: ce_entry_bytes(ce_place(key.original)), into: image.baseAddress!, elements)
+      return UInt64(PooledContent.entry(image.baseAddress!, stride: elements.stride))
+    }
+    pooledImages?.remember(place, of: key)
+    return place
+  }
+
+  @inline(never)
+  private func image(of content: PooledContent, _ elements: SymmetryTables.ElementProgram) -> UInt64 {
     withUnsafeTemporaryAllocation(byteCount: content.size, alignment: 16) { buffer in
       let image = buffer.baseAddress!
-      content.withBytes { bytes in
-        image.copyMemory(from: bytes, byteCount: content.size)
-        for offset in stride(from: 0, to: content.size, by: elements.stride) {
-          inner.run(0, elements.operations.count, bytes + offset, image + offset)
-        }
+      content.forEachElement(ofStride: elements.stride) { element, index in
+        permute(element: element, into: image + index * elements.stride, elements)
       }
 
-      if elements.isSorted { ce_sort_elements(image, content.size / elements.stride, elements.stride) }
-      target.storeBytes(of: PooledContent(tag: content.tag, bytes: image, size: content.size).number, as: UInt64.self)
+      let count = content.size / elements.stride
+      if elements.isSorted { ce_sort_elements(image, count, elements.stride) }
+      return content.tag == 0
+        ? PooledContent(elements: image, count: count, stride: elements.stride).number
+        : PooledContent(tag: content.tag, bytes: image, size: content.size).number
     }
+  }
+
+  private func permute(
+    element: UnsafeRawPointer, into image: UnsafeMutableRawPointer, _ elements: SymmetryTables.ElementProgram
+  ) {
+    var inner = self
+    inner.program = elements.operations.baseAddress!
+    inner.isInPooledValue = true
+    image.copyMemory(from: element, byteCount: elements.stride)
+    inner.run(0, elements.operations.count, element, image)
   }
 
   private func runMap(

@@ -1,3 +1,4 @@
+internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
@@ -10,6 +11,8 @@ import DistCheckRuntime
 /// one that votes for another.
 struct Signatures {
   private let tables: SymmetryTables
+  private let pooledPrograms: ElementPrograms
+  private let entrySums: EntrySums?
   private let program: UnsafeMutablePointer<SymmetryOperation>
   private let programCount: Int
   private let kindCount: Int
@@ -26,6 +29,8 @@ struct Signatures {
 
   init(_ symmetry: Symmetry, in memory: ScratchMemory) {
     tables = symmetry.tables
+    pooledPrograms = ElementPrograms(tables, in: memory)
+    entrySums = EntrySums(symmetry, in: memory)
     programCount = symmetry.signature.count
     program = memory.copy(of: symmetry.signature).baseAddress!
     kindCount = symmetry.kinds.count
@@ -115,8 +120,10 @@ struct Signatures {
   /// Refines until no class is split any more.
   func refine(_ state: UnsafePointer<UInt64>, level: Int) {
     var count = classCount(level: level)
+    var isFirst = level == 0
     while count < identityCount {
-      refineOnce(state, level: level, isShallow: false)
+      refineOnce(state, level: level, isShallow: false, remembersEntries: isFirst)
+      isFirst = false
       let newCount = classCount(level: level)
       if newCount == count { return }
       count = newCount
@@ -125,13 +132,16 @@ struct Signatures {
 
   /// - Parameter isShallow: Whether to skip lists, and identities within the values of maps. That is cheap, and often
   ///   enough.
-  func refineOnce(_ state: UnsafePointer<UInt64>, level: Int, isShallow: Bool) {
+  func refineOnce(_ state: UnsafePointer<UInt64>, level: Int, isShallow: Bool, remembersEntries: Bool = false) {
     assert(level >= 0 && level <= identityCount)
     for k in 0..<identityCount { sums[k] = 0 }
     let colours = colours + level &* identityCount
+    var known = remembersEntries ? entrySums : nil
+    known?.colours = hash(colours, width: identityCount)
     let walk = SignatureWalk(
-      program: program, tables: tables, colours: colours, sums: sums, isShallow: isShallow)
-    walk.distribute(0, programCount, UnsafeRawPointer(state), 0x5896_59D2_D4C5_9C2B)
+      program: program, tables: .passUnretained(tables), pooledPrograms: pooledPrograms, colours: colours, sums: sums,
+      isShallow: isShallow)
+    walk.distribute(0, programCount, UnsafeRawPointer(state), 0x5896_59D2_D4C5_9C2B, known)
     for k in 0..<identityCount { colours[k] = mix(colours[k], sums[k]) }
     sort(level: level)
   }
@@ -172,18 +182,22 @@ struct Signatures {
 
 /// One pass over a state that sums, for each identity, hashes of the parts in which it occurs.
 private struct SignatureWalk {
-  let program: UnsafeMutablePointer<SymmetryOperation>
-  let tables: SymmetryTables
+  var program: UnsafeMutablePointer<SymmetryOperation>
+  /// It is unmanaged, because all threads would contend for its reference count.
+  let tables: Unmanaged<SymmetryTables>
+  let pooledPrograms: ElementPrograms
   let colours: UnsafeMutablePointer<UInt64>
-  let sums: UnsafeMutablePointer<UInt64>
+  var sums: UnsafeMutablePointer<UInt64>
   let isShallow: Bool
 
   private static let selfMark: UInt64 = 0xE703_7ED1_A0B4_28DB
 
   /// Adds the hash of each occurrence of an identity to that identity's sum.
   ///
-  /// - Parameter context: A hash of the current part and of the parts that enclose it.
-  func distribute(_ first: Int, _ end: Int, _ address: UnsafeRawPointer, _ context: UInt64) {
+  /// - Parameters:
+  ///   - context: A hash of the current part and of the parts that enclose it.
+  ///   - known: Only for the fields of the state itself, because a map changes the colours for its values.
+  func distribute(_ first: Int, _ end: Int, _ address: UnsafeRawPointer, _ context: UInt64, _ known: EntrySums? = nil) {
     var index = first
     while index < end {
       let operation = program + index
@@ -224,7 +238,13 @@ private struct SignatureWalk {
           let own = mix(mix(context, salt &+ rank), hash(index &+ 1, next, element))
           distribute(index &+ 1, next, element, own)
         }
-      case .pooled: if !isShallow { distributePooled(operation, field, mix(context, salt)) }
+      case .pooled:
+        if isShallow { break }
+        if let known {
+          distributePooled(operation, field, mix(context, salt), known)
+        } else {
+          distributePooled(operation, field, mix(context, salt))
+        }
       case .when: if holds(operation, field) { distribute(index &+ 1, next, address, context) }
       case .enumeration:
         if isShallow { break }
@@ -319,38 +339,69 @@ private struct SignatureWalk {
   private func distributePooled(
     _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer, _ context: UInt64
   ) {
-    forEachPooledElement(operation, field) { walk, end, element, hash in
-      walk.distribute(0, end, element, mix(context, hash))
+    guard let (content, elements) = pooledPrograms.elements(of: operation, at: field) else { return }
+    let walk = walk(through: elements)
+    content.forEachElement(ofStride: elements.stride) { element, index in
+      let salt = Self.salt(ofElement: index, of: content, elements, operation)
+      walk.distribute(element: element, end: elements.operations.count, salt: salt, context)
     }
+  }
+
+  @inline(never)
+  private func distributePooled(
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer, _ context: UInt64,
+    _ known: EntrySums
+  ) {
+    guard let (content, elements) = pooledPrograms.elements(of: operation, at: field) else { return }
+    var walk = walk(through: elements)
+    guard let entries = content.entries(ofStride: elements.stride) else {
+      return known.add(content.number, in: context, to: sums) { sums in
+        walk.sums = sums
+        walk.distributePooled(operation, field, context)
+      }
+    }
+
+    for index in entries.indices {
+      let salt = Self.salt(ofElement: index, of: content, elements, operation)
+      known.add(UInt64(entries[index]), in: mix(context, salt), to: sums) { sums in
+        walk.sums = sums
+        walk.distribute(element: ce_entry_bytes(entries[index]), end: elements.operations.count, salt: salt, context)
+      }
+    }
+  }
+
+  private func distribute(element: UnsafeRawPointer, end: Int, salt: UInt64, _ context: UInt64) {
+    distribute(0, end, element, mix(context, mix(salt, hash(0, end, element))))
   }
 
   @inline(never)
   private func hashOfPooled(_ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer) -> UInt64 {
     // A pooled value without identities keeps its number under every permutation.
-    guard tables.elements(of: operation, at: field) != nil else { return field.loadUnaligned(as: UInt64.self) }
+    guard let (content, elements) = pooledPrograms.elements(of: operation, at: field) else {
+      return field.loadUnaligned(as: UInt64.self)
+    }
+    let walk = walk(through: elements)
     var sum: UInt64 = 0
-    forEachPooledElement(operation, field) { _, _, _, hash in sum &+= hash }
+    content.forEachElement(ofStride: elements.stride) { element, index in
+      let salt = Self.salt(ofElement: index, of: content, elements, operation)
+      sum &+= mix(salt, walk.hash(0, elements.operations.count, element))
+    }
     return sum
   }
 
-  /// Calls the body for each element of a pooled value. The body also gets the element's hash, and the walk and end
-  /// index with which to process the element.
-  private func forEachPooledElement(
-    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer,
-    _ body: (SignatureWalk, _ end: Int, _ element: UnsafeRawPointer, _ hash: UInt64) -> Void
-  ) {
-    guard let (content, elements) = tables.elements(of: operation, at: field) else { return }
-    let end = elements.operations.count
-    let walk = SignatureWalk(
-      program: elements.operations.baseAddress!, tables: tables, colours: colours, sums: sums, isShallow: false)
+  private func walk(through elements: SymmetryTables.ElementProgram) -> SignatureWalk {
+    var walk = self
+    walk.program = elements.operations.baseAddress.unsafelyUnwrapped
+    return walk
+  }
 
-    content.withBytes { bytes in
-      for offset in stride(from: 0, to: content.size, by: elements.stride) {
-        let rank = content.tag &+ UInt64(elements.isSorted ? 0 : offset)
-        let element = bytes + offset
-        body(walk, end, element, mix(operation.pointee.salt &+ rank, walk.hash(0, end, element)))
-      }
-    }
+  /// Distinguishes the cases of an enum, and the positions in an array.
+  @inline(__always)
+  private static func salt(
+    ofElement index: Int, of content: PooledContent, _ elements: SymmetryTables.ElementProgram,
+    _ operation: UnsafeMutablePointer<SymmetryOperation>
+  ) -> UInt64 {
+    operation.pointee.salt &+ content.tag &+ (elements.isSorted ? 0 : (index &* elements.stride).word)
   }
 
   // MARK: Parts
@@ -376,7 +427,7 @@ private struct SignatureWalk {
       return
     }
     if count > 1 && operation.pointee.table >= 0 {
-      let links = tables.links[Int(operation.pointee.table)]
+      let links = tables.takeUnretainedValue().links[Int(operation.pointee.table)]
       if links.keepsOrder(list) {
         var rank = UInt64(1)
         var last = links.link(elements)
@@ -400,7 +451,7 @@ private struct SignatureWalk {
   private func withPayload(
     _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Void
   ) {
-    let (enumeration, size) = tables.enumerations[Int(operation.pointee.table)]
+    let (enumeration, size) = tables.takeUnretainedValue().enumerations[Int(operation.pointee.table)]
     guard enumeration.tag(field) == Int(operation.pointee.count) else { return }
     withUnsafeTemporaryAllocation(byteCount: size, alignment: 16) { copy in
       copy.copyMemory(from: UnsafeRawBufferPointer(start: field, count: size))
@@ -412,7 +463,7 @@ private struct SignatureWalk {
   private func forEachMember(
     _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Void
   ) {
-    let table = tables.domains[Int(operation.pointee.table)]
+    let table = tables.takeUnretainedValue().domains[Int(operation.pointee.table)]
     var rest = field.loadUnaligned(as: UInt64.self)
     while rest != 0 {
       if rest.trailingZeroBitCount < table.domain.count { body(table.bytes + rest.trailingZeroBitCount * table.stride) }
@@ -424,7 +475,7 @@ private struct SignatureWalk {
     _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer,
     _ body: (_ key: UnsafeRawPointer, _ value: UnsafeRawPointer) -> Void
   ) {
-    let table = tables.domains[Int(operation.pointee.table)]
+    let table = tables.takeUnretainedValue().domains[Int(operation.pointee.table)]
     for k in 0..<Int(operation.pointee.count) {
       body(table.bytes + k * table.stride, field + k * Int(operation.pointee.stride))
     }

@@ -16,6 +16,7 @@ package final class SymmetryCheck {
   private let packer: StatePacker
   private let scan: SuccessorScan
   private let comparison: ImageComparison
+  private let drafts: Drafts?
   /// The generators of the group, followed by the latest shuffle, each in the format that `Permuter` uses.
   private let permutations: UnsafeMutablePointer<UInt8>
   /// A kind with n identities has n - 1 swaps and one rotation.
@@ -30,6 +31,7 @@ package final class SymmetryCheck {
     packer = StatePacker(packing, symmetry)
     scan = SuccessorScan(system)
     comparison = ImageComparison(symmetry, system, capacity: symmetry.identityCount + 1)
+    drafts = Drafts(system)
     permutations = .allocateLines(capacity: (symmetry.identityCount + 1) * symmetry.identityCount)
     for (index, exchanges) in (neighbours.map { [$0] } + symmetry.kinds.indices.map(rotation)).enumerated() {
       setPermutation(index, to: exchanges)
@@ -41,6 +43,7 @@ package final class SymmetryCheck {
     packer.deallocate()
     scan.deallocate()
     comparison.deallocate()
+    drafts?.deallocate()
     permutations.deallocate()
   }
 
@@ -63,9 +66,11 @@ package final class SymmetryCheck {
 
     setPermutation(generatorCount, to: shuffle(seed: seed))
     let first = thorough ? 0 : generatorCount
-    let agrees = attempt { [self] in
-      comparison.agrees(state, under: permutations + first * symmetry.identityCount, count: generatorCount + 1 - first)
+    let listed = permutations + first * symmetry.identityCount
+    let agrees = Drafts.using(drafts) {
+      attempt { [self] in comparison.agrees(state, under: listed, count: generatorCount + 1 - first) }
     }
+    drafts?.discard()
     if agrees == true { return nil }
 
     let words = Array(UnsafeBufferPointer(start: state, count: symmetry.words))

@@ -1,4 +1,5 @@
 import DistCheckKernel
+import DistCheckRuntime
 
 /// An instruction of a flat program. It stands for one field that holds identities, in a state or in a part of a state.
 ///
@@ -79,6 +80,26 @@ struct SymmetryKeyPart {
   var condition: (offset: Int, mask: UInt8, value: UInt8)?
 }
 
+/// One thread's copy of `SymmetryTables.pooled`, which needs no reference counting.
+struct ElementPrograms {
+  private let programs: UnsafeMutableBufferPointer<UnsafeMutableBufferPointer<SymmetryTables.ElementProgram>>
+
+  init(_ tables: SymmetryTables, in memory: ScratchMemory) {
+    programs = memory.copy(of: tables.pooled.map { memory.copy(of: $0) })
+  }
+
+  /// The pool entry that a field refers to, and the program that permutes its elements. Nil if it contains no
+  /// identities.
+  @inline(__always)
+  func elements(of operation: UnsafePointer<SymmetryOperation>, at field: UnsafeRawPointer)
+    -> (content: PooledContent, program: SymmetryTables.ElementProgram)?
+  {
+    guard let content = PooledContent(at: field), content.size > 0 else { return nil }
+    let program = programs[Int(operation.pointee.table)][Int(content.tag)]
+    return program.operations.isEmpty ? nil : (content, program)
+  }
+}
+
 /// Side tables for operation data that contains references, and so cannot be stored in the flat program.
 final class SymmetryTables {
   var links: [Layout.Links] = []
@@ -92,16 +113,6 @@ final class SymmetryTables {
     var operations: UnsafeMutableBufferPointer<SymmetryOperation> = .init(start: nil, count: 0)
     var stride: Int = 1
     var isSorted: Bool = false
-  }
-
-  /// The pool entry that a field refers to, and the program that permutes its elements. Nil if it contains no
-  /// identities.
-  func elements(of operation: UnsafePointer<SymmetryOperation>, at field: UnsafeRawPointer)
-    -> (content: PooledContent, program: ElementProgram)?
-  {
-    guard let content = PooledContent(at: field), content.size > 0 else { return nil }
-    let program = pooled[Int(operation.pointee.table)][Int(content.tag)]
-    return program.operations.isEmpty ? nil : (content, program)
   }
 
   /// The values of a finite type, one after another.

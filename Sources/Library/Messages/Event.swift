@@ -254,10 +254,15 @@ public enum Event: ReflectedCodable, Sendable {
     package enum Retry: String, Codable, Sendable {
       /// The model has no remote calls, or its search plan rules out merging them.
       case cannotMergeCalls
+      /// The flat code cannot stand in for the specification. The failure's message says why.
+      case cannotUseFlatCode
+      /// The search has found that out, so its results and its checkpoint are void.
+      case flatCodeHasFailed
     }
 
-    package static func retry(_ reason: Retry) -> Self {
-      var failure = Self(code: Status.internalError.rawValue, message: "the search cannot start: \(reason.rawValue)")
+    package static func retry(_ reason: Retry, because explanation: String? = nil) -> Self {
+      let message = explanation ?? "the search cannot start: \(reason.rawValue)"
+      var failure = Self(code: Status.internalError.rawValue, message: message)
       failure.retry = reason
       return failure
     }

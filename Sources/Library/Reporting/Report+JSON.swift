@@ -35,7 +35,7 @@ extension Report: JSONRecord {
     .sparse("cores", \.facts.coreCount),
     .sparse("symmetrySampled", \.facts.isSymmetrySampled) { $0.facts.isSymmetrySampled },
     .sparse("unfinishedWork", \.facts.unfinishedWork), .sparse("sideSeconds", \.facts.sideSeconds),
-    .sparse("plan", \.facts.plan),
+    .sparse("plan", \.facts.plan), .sparse("flatCollections", \.facts.rewriting),
     .sparse("mayStopEverywhere", \.facts.mayStopEverywhere) { $0.facts.mayStopEverywhere },
   ]
 

@@ -92,6 +92,13 @@ extension TableStatistics: JSONRecord {
   ]
 }
 
+extension Rewriting: JSONRecord {
+  package static let blank: Self = .used
+  package static let keys: [JSONKey<Self>] = [
+    .key("used", \.isUsed), .sparse("reason", \.reason), .sparse("line", \.line),
+  ]
+}
+
 extension SizeAnalysis: JSONRecord {
   package static let blank: Self = Self(states: 0, fields: [], advice: [])
   package static let keys: [JSONKey<Self>] = [

@@ -9,6 +9,8 @@ struct Attempt: Equatable, Sendable {
     case trial
     /// The build that the options ask for, which is normally the optimised one.
     case requested
+    /// The optimised build with Swift's own collections, after the flat one has failed.
+    case ordinary(because: String)
   }
 
   enum Reduction: Equatable, Sendable {
@@ -33,6 +35,8 @@ struct Attempt: Equatable, Sendable {
     /// The analysis has found a reduction before the plain search had a final result.
     case analysisFinished(leavesOutSteps: Bool, after: Duration)
     case networkIsFull(capacity: Int)
+    /// - Parameter hasSearched: Whether the attempt has explored states, and so may have written a checkpoint.
+    case flatCodeHasFailed(because: String, hasSearched: Bool)
   }
 
   enum Outcome<Result> {
@@ -54,8 +58,10 @@ struct Attempt: Equatable, Sendable {
 }
 
 extension Attempt.Reason {
-  init(_ retry: Event.Failure.Retry) {
+  init(_ retry: Event.Failure.Retry, because explanation: String) {
     switch retry {
+    case .cannotUseFlatCode: self = .flatCodeHasFailed(because: explanation, hasSearched: false)
+    case .flatCodeHasFailed: self = .flatCodeHasFailed(because: explanation, hasSearched: true)
     case .cannotMergeCalls: self = .cannotMergeCalls
     }
   }

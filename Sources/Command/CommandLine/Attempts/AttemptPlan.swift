@@ -12,6 +12,9 @@ struct AttemptPlan: Equatable, Sendable {
   /// The capacities that an `UnboundedNetwork` may get, beginning with the library's. Empty if the capacity is fixed.
   var networkCapacities: [Int] = []
 
+  /// False if a search writes a checkpoint, which a second search must not continue or overwrite.
+  var mayRepeatSearch: Bool = true
+
   var first: Attempt { Attempt(build: hasTrial ? .trial : .requested, reduction: firstReduction) }
 
   /// The attempt that follows one that has asked for a retry. Nil if no other attempt would help.
@@ -29,6 +32,9 @@ struct AttemptPlan: Equatable, Sendable {
     case .analysisFinished(let leavesOutSteps, let time):
       guard attempt.reduction == .whileAnalyzing else { return nil }
       next.reduction = .analyzed(leavesOutSteps: leavesOutSteps, after: time)
+    case .flatCodeHasFailed(let explanation, let hasSearched):
+      guard attempt.build == .requested, mayRepeatSearch || !hasSearched else { return nil }
+      next.build = .ordinary(because: explanation)
     case .networkIsFull(let capacity):
       // A network of any other capacity was declared with it, and would not grow.
       guard capacity == attempt.networkCapacity ?? networkCapacities.first,
@@ -50,6 +56,7 @@ struct AttemptPlan: Equatable, Sendable {
     while true {
       let outcome = try await body(attempt)
       guard case .retry(let reason, _) = outcome, let next = next(after: attempt, because: reason) else {
+        if case .retry(.flatCodeHasFailed(let explanation, _), _) = outcome { throw Self.failure(of: title, explanation) }
         guard let result = outcome.result else { throw CommandError.noReport }
         return (result, attempt)
       }
@@ -58,5 +65,9 @@ struct AttemptPlan: Equatable, Sendable {
       }
       attempt = next
     }
+  }
+
+  static func failure(of title: String, _ flatFailure: String) -> CommandError {
+    CommandError(.inconclusive, "\(title): \(flatFailure); start a new search with --no-rewrite")
   }
 }

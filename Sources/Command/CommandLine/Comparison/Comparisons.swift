@@ -14,6 +14,7 @@ final class Comparisons: @unchecked Sendable {
       case failed(CommandError)
     }
 
+    fileprivate var subject: String = ""
     fileprivate let lock = NSLock()
     fileprivate var done: Outcome?
     fileprivate var isSearching = false
@@ -61,6 +62,7 @@ final class Comparisons: @unchecked Sendable {
     let comparison = OptimizerCheck(compiled: compiled)
     guard !comparison.wasDone, subjects.insert(comparison.identity).inserted else { return nil }
     let entry = Entry()
+    entry.subject = comparison.identity
     let before = entries.dropLast(Machine.processors - 1).last
     entries.append(entry)
     entry.task = Task {
@@ -81,6 +83,12 @@ final class Comparisons: @unchecked Sendable {
       failures.withLock { $0[path] = CommandError(error) }
       return .failed(CommandError(error))
     }
+  }
+
+  /// Drops a finished comparison of a program whose results are not used.
+  func forget(_ entry: Entry) {
+    entries.removeAll { $0 === entry }
+    subjects.remove(entry.subject)
   }
 
   func finish() async {

@@ -29,4 +29,11 @@ struct OptimizationOption: ParsableArguments {
   var value: Optimization { get throws(CommandError) { if let given { given } else { try .fromEnvironment() } } }
 }
 
+struct RewriteFlag: ParsableArguments {
+  @Flag(help: "Run the specification with Swift's own arrays, sets and dictionaries, and not with faster look-alikes.")
+  var noRewrite: Bool = false
+
+  var option: String? { noRewrite ? "\(OptionName.noRewrite)" : nil }
+}
+
 extension Optimization: ExpressibleByArgument {}

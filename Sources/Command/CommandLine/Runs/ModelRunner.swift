@@ -1,4 +1,5 @@
 import DistCheckDriver
+import DistCheckKernel
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -22,6 +23,9 @@ struct ModelRunner: Sendable {
   /// The type of model that has an optimised build of its own, such as `Raft<3>`. The other types share a second build,
   /// which is compiled only if needed. If this is nil, one build has all types.
   var firstType: String?
+
+  /// Why the runner has decided against a flat build, if it has.
+  private var reasonAgainstFlat: Rewriting?
 
   typealias Model = Event.ModelDescription
 
@@ -47,6 +51,32 @@ struct ModelRunner: Sendable {
     return runner
   }
 
+  /// Lets a flat build take the place of the optimised one, if the file allows it. Only searches and simulations can
+  /// use flat code.
+  ///
+  /// - Parameter option: The option that rules this out, if one is given.
+  func preferringFlatBuild(unless option: String?) -> Self {
+    guard kind == .optimized, let rewriting = builds.rewriting else { return self }
+    if let option { return withoutFlatBuild(.unused(because: "of \(option)")) }
+    return rewriting.isUsed ? with(.flat) : withoutFlatBuild(rewriting)
+  }
+
+  func withoutFlatBuild(_ reason: Rewriting) -> Self {
+    var runner = with(.optimized)
+    runner.reasonAgainstFlat = reason
+    return runner
+  }
+
+  /// The runner with the build that an attempt asks for.
+  func runner(for attempt: Attempt) -> Self {
+    if case .ordinary(let reason) = attempt.build { withoutFlatBuild(.unused(because: reason)) } else { self }
+  }
+
+  var runsFlatCode: Bool { kind == .flat && builds.flatFailure == nil }
+
+  /// Why an optimised search does not run flat code. Nil if it does, or if the state has no collections.
+  var unusedRewriting: Rewriting? { kind == .unoptimized ? nil : reasonAgainstFlat ?? builds.flatFailure }
+
   var file: SpecificationFile { builds.file }
 
   var firstBuild: Build { Build(kind, scope: firstType.map(Build.Scope.only) ?? .all) }
@@ -70,7 +100,7 @@ struct ModelRunner: Sendable {
   }
 
   var cachedModels: [Model]? {
-    for kind: Build.Kind in [.optimized, .unoptimized] {
+    for kind: Build.Kind in [.optimized, .flat, .unoptimized] {
       if let models = builds.cachedProgram(Build(kind)).flatMap(CacheEntry.models) { return models }
     }
     return nil
@@ -151,7 +181,7 @@ struct ModelRunner: Sendable {
     ProgressLine.clear()
 
     for case .failed(let failure) in answer.events {
-      if let retry = failure.retry { throw Attempt.Reason(retry) }
+      if let retry = failure.retry { throw Attempt.Reason(retry, because: failure.message) }
       throw await error(failure, program)
     }
     switch answer.ending {
@@ -185,6 +215,10 @@ struct ModelRunner: Sendable {
   }
 
   func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
+    if failure.retry == .cannotUseFlatCode || failure.retry == .flatCodeHasFailed {
+      return AttemptPlan.failure(of: file.path, failure.message)
+    }
+
     // A line in a file of the library would not help the user.
     let companion = companions.path(ofFailing: failure.file)
     let line = failure.file != nil && companion == nil ? nil : failure.line

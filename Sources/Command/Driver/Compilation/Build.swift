@@ -23,6 +23,10 @@ package enum Optimization: String, CaseIterable, Sendable {
 package struct Build: Hashable, Sendable {
   package enum Kind: Sendable {
     case optimized
+    /// Takes the place of `optimized` in a search or a simulation, and runs the file as rewritten for flat collections.
+    case flat
+    /// The part of a flat build with the user's own text, unoptimised. No program is produced.
+    case reference
     case unoptimized
     /// The LLVM IR of the optimised program, before LLVM optimises it. No program is produced.
     case ir
@@ -74,7 +78,7 @@ package struct Build: Hashable, Sendable {
   /// passes wrongly assume that loads and stores of a whole `InlineArray` are independent of a write to one of its
   /// elements.
   func flags(in dialect: Dialect, mayOptimize: Bool) -> [String] {
-    let level = mayOptimize && kind != .unoptimized ? Self.optimizerFlags : ["-Onone"]
+    let level = mayOptimize && kind != .unoptimized && kind != .reference ? Self.optimizerFlags : ["-Onone"]
     return level + timeSavers(in: dialect) + ["-wmo", "-gline-tables-only", "-swift-version", "6", "-parse-as-library"]
       + Self.disabledPasses + Platform.nativeProcessorFlags
   }
@@ -82,11 +86,11 @@ package struct Build: Hashable, Sendable {
   /// Flags that only shorten the compilation.
   private func timeSavers(in dialect: Dialect) -> [String] {
     let checksOfCompiler: [String] = ["-Xfrontend", "-sil-verify-none", "-Xfrontend", "-disable-llvm-verify"]
-    guard kind != .unoptimized else { return checksOfCompiler }
+    guard kind != .unoptimized, kind != .reference else { return checksOfCompiler }
 
     // The unoptimised build looks for data races, and LLVM optimises the loops again.
     var passes: [String] = ["send-non-sendable", "loop-invariant-code-motion", "bcopts"]
-    if !dialect.contains(.swiftValues) {
+    if kind == .flat || !dialect.contains(.swiftValues) {
       // These passes save reference counting, which only Swift's collections need.
       passes += [
         "release-hoisting", "late-release-hoisting", "retain-sinking", "arc-sequence-opts", "destroy-hoisting",

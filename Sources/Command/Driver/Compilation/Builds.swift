@@ -1,3 +1,4 @@
+import DistCheckKernel
 import Foundation
 import Synchronization
 
@@ -25,6 +26,8 @@ package final class Builds: Sendable {
     /// For each model, the hashes that the unoptimised build computed for a comparison before the optimised build was
     /// ready.
     var earlyBlocks: [Int: Blocks] = [:]
+    /// Set once the rewritten text has failed to compile.
+    var flatFailure: Rewriting?
   }
 
   let compiler: SpecificationCompiler
@@ -57,9 +60,21 @@ package final class Builds: Sendable {
 
   package func isCached(_ build: Build) -> Bool { compiler.cached(build) != nil }
 
-  /// Cancelling the caller kills the compiler.
+  /// Whether searches should use a flat build. Nil if the state seems to have only bounded types.
+  package var rewriting: Rewriting? { flatFailure ?? compiler.rewriting }
+
+  package var flatFailure: Rewriting? { state.withLock { $0.flatFailure } }
+
+  /// If the rewritten text of a flat build does not compile, this returns the ordinary optimised build. Cancelling the
+  /// caller kills the compiler.
   package func program(_ build: Build, _ manner: Manner = .shown) async throws -> URL {
+    var build = build
+    if build.kind == .flat && flatFailure != nil { build.kind = .optimized }
     let outcome = try await outcome(build, role: manner == .background ? .background : .disposable)
+    if let failure = outcome.flatFailure {
+      state.withLock { $0.flatFailure = failure }
+      return try await program(build, manner)
+    }
     if manner == .shown { show(outcome) }
     return try outcome.program.get()
   }

@@ -64,6 +64,8 @@ struct DeclaredTypes {
       || hasCollection { $0.isStrict && !Self.strictProtocols.isDisjoint(with: $0.protocols) }
   }
 
+  var hasCollectionInState: Bool { declarations.contains { $0.name == "State" && holdsCollection($0, within: []) } }
+
   var misusesBitwiseCopyable: Bool { hasCollection { $0.protocols.contains("BitwiseCopyable") } }
 
   /// Whether all variables with this name are a `Map` or a `Table`.

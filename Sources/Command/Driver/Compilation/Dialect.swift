@@ -33,13 +33,15 @@ struct Dialect: OptionSet, Hashable, Sendable {
     return bases.flatMap { additions.map($0.union) }
   }()
 
-  func declarations(for sources: [String]) -> String {
+  /// - Parameter aliases: Further type aliases, which replace the dialect's own with the same names.
+  func declarations(for sources: [String], aliases: [(name: String, type: String)] = []) -> String {
     var text = isEmpty ? "" : "import DistCheck\n"
     // An import makes a module's conformances available in all files, but its aliases only in the importing file.
     if !sources.contains(where: Self.declaresOwnConformance) { text += "import DistCheckSwift\n" }
 
+    for alias in aliases { text += "public typealias \(alias.name) = \(alias.type)\n" }
     if contains(.swiftValues) {
-      let taken = Set(sources.flatMap { SourceOutline($0).types })
+      let taken = Set(sources.flatMap { SourceOutline($0).types } + aliases.map(\.name))
       for alias in Self.aliases where !taken.contains(alias.name) {
         text += "public typealias \(alias.name) = \(alias.type)\n"
       }

@@ -8,8 +8,23 @@ enum GeneratedSource {
   /// - Parameter traits: The result of `traits(of:importsPackage:)`, which is the same for all builds.
   static func main(for file: SpecificationFile, build: Build, traits: String, importsPackage: Bool) -> String {
     let text = file.object.map { library(for: $0.name) } ?? program(for: file, build: build, traits: traits)
-    let used = assertions.filter { file.mentions($0.name) && !file.mentions($0.declaration) }
-    return text + used.map(shadow).joined() + (importsPackage ? TrapMessages.source : "")
+    return text + shadows(for: file) + (importsPackage ? TrapMessages.source : "")
+  }
+
+  /// The entry point of the rewritten module in a flat build. The program's `main` calls it.
+  static func flatMain(for file: SpecificationFile, build: Build) -> String {
+    """
+    import DistCheck
+    \(flatEntryPoint) { SpecificationProgram.declare(flat: [
+    \(entries(for: file, build: build))]) }
+    \(modelLists(for: file, build: build))
+    """ + shadows(for: file)
+  }
+
+  private static let flatEntryPoint: String = "@_silgen_name(\"distcheck_flat\") public func distcheckDeclareFlatCode()"
+
+  private static func shadows(for file: SpecificationFile) -> String {
+    assertions.filter { file.mentions($0.name) && !file.mentions($0.declaration) }.map(shadow).joined()
   }
 
   /// Shadows `Inductive` with a function that discards its closure, so that the optimiser does not compile it.
@@ -48,15 +63,6 @@ enum GeneratedSource {
       previous = token
     }
     return false
-  }
-
-  /// Whether a source prints, or imports a module whose code might take a lock.
-  static func mayHaveSideEffects(_ source: String) -> Bool {
-    let code = SourceTokens(source)
-    return code.tokens.indices.contains { index in
-      ["print", "debugPrint", "dump"].contains(code[index])
-        || code[index] == "import" && !["DistCheck", "DistCheckSwift"].contains(code[index + 1])
-    }
   }
 
   private struct Assertion {
@@ -119,50 +125,58 @@ enum GeneratedSource {
   }
 
   private static func program(for file: SpecificationFile, build: Build, traits: String) -> String {
-    let sizes = build.sizes
+    let log = file.mapping.map { mapping in
+      let values = build.sizes.flatMap { $0.type == mapping.name ? $0.values : nil } ?? mapping.sizeNames.map { _ in 1 }
+      let names = mapping.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
+      return ", log: .init(\(type(mapping.name, values)).self, name: \"\(mapping.name)\", sizeNames: [\(names)])"
+    }
+
+    let isFlat = build.kind == .flat
+    return """
+      import DistCheck
+      @main enum CheckedSpecificationMain {
+        static func main() { \(traits)\(isFlat ? "; distcheckDeclareFlatCode()" : "")
+          SpecificationProgram.run([
+      \(entries(for: file, build: build))  ]\(log ?? "")) }
+      }
+      \(isFlat ? flatEntryPoint + "\n" : "")\(modelLists(for: file, build: build))
+      """
+  }
+
+  /// The elements of an array of `SpecificationProgram.Entry`.
+  private static func entries(for file: SpecificationFile, build: Build) -> String {
     let entries = file.specifications.map { specification in
       let any = type(specification.name, specification.sizeNames.map { _ in 1 })
       let names = specification.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
       var entry =
         ".init(name: \"\(specification.name)\", sizeNames: [\(names)], models: distcheckModelsOf\(specification.name)"
-      if let sizes, sizes.type == specification.name {
+      if let sizes = build.sizes, sizes.type == specification.name {
         entry += ", resize: { $0.resized(to: \(type(specification.name, sizes.values)).self) }"
       }
       return "  \(entry), type: \(any).self),\n"
     }
+    let others = (file.mapping == nil ? file.specificationsOfCompanions : []).map {
+      "  .init(name: \"\($0.name)\", sizeNames: \($0.sizeNames), models: { [] }),\n"
+    }
+    return (entries + others).joined()
+  }
 
+  /// The functions that list the models, and the initialiser that decides which of them are specialised.
+  private static func modelLists(for file: SpecificationFile, build: Build) -> String {
     // Without the attributes, the list of models would be optimised a second time, for sizes that no model has.
     let lists: [String] = file.specifications.map {
       "@_optimize(none) @inline(never) private func distcheckModelsOf\($0.name)() -> [DistCheck.Model] "
         + "{ \(type($0.name, $0.sizeNames.map { _ in 1 })).models }\n"
     }
 
-    let others = (file.mapping == nil ? file.specificationsOfCompanions : []).map {
-      "  .init(name: \"\($0.name)\", sizeNames: \($0.sizeNames), models: { [] }),\n"
-    }
-    let log = file.mapping.map { mapping in
-      let values = sizes.flatMap { $0.type == mapping.name ? $0.values : nil } ?? mapping.sizeNames.map { _ in 1 }
-      let names = mapping.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
-      return ", log: .init(\(type(mapping.name, values)).self, name: \"\(mapping.name)\", sizeNames: [\(names)])"
-    }
-
-    let isResized = file.specifications.contains { $0.name == sizes?.type }
+    let isResized = file.specifications.contains { $0.name == build.sizes?.type }
     var models = isResized ? modelInitializer("self.init(name, generic: specification, file: file, line: line)") : ""
     if file.mapping != nil {
       if !file.companions.contains(where: { $0.source[...].has(".models") }) { models = noModels }
     } else if !isResized {
       models = modelInitializer(for: build.scope)
     }
-
-    return """
-      import DistCheck
-      @main enum CheckedSpecificationMain {
-        static func main() { \(traits)
-          SpecificationProgram.run([
-      \((entries + others).joined())  ]\(log ?? "")) }
-      }
-      \(lists.joined())
-      """ + models
+    return lists.joined() + models
   }
 
   /// The statements that tell the program what its sources contain.
@@ -208,9 +222,6 @@ enum GeneratedSource {
     }
 
     let mayShareState = importsPackage || variables.contains(where: \.mayShareState)
-    if !mayShareState && !file.sources.contains(where: { mayHaveSideEffects($0.source) }) {
-      statements += "; SpecificationProgram.declareNoSideEffects()"
-    }
     // If a hash value picks one of eight servers, 32 seeds miss a given server once in 70 models.
     let hashSeedCount = file.mentions("hashValue") || file.mentions("finalize(") ? 32 : importsPackage ? 8 : 0
     let wordsOfRemarks: [StaticString] = ["Data", "Substring", "Slice", "OpaqueFields", "InState", "Glibc", "Darwin"]

@@ -4,6 +4,8 @@ struct SourceTokens {
     let text: String
     /// The offset of the token's first byte.
     let offset: Int
+    /// The first line is 1.
+    var line: Int = 1
   }
 
   private(set) var tokens: [Token] = []
@@ -23,11 +25,13 @@ struct SourceTokens {
     var scanner = SourceScanner(source)
     var openers: [Int] = []
     while let scanned = scanner.next() {
-      let token =
+      var token =
         switch scanned {
         case .word(let range): Token(text: scanner.text(range), offset: range.lowerBound)
         case .sign(let sign): Token(text: String(UnicodeScalar(sign)), offset: scanner.offset - 1)
         }
+      token.line = tokens.last?.line ?? 1
+      while token.line < starts.count && starts[token.line] <= token.offset { token.line += 1 }
       if token.text == "(" || token.text == "{" { openers.append(tokens.count) }
       if token.text == ")" || token.text == "}", let opener = openers.popLast() {
         partners[opener] = tokens.count
@@ -45,7 +49,13 @@ struct SourceTokens {
     self[index].first.map { $0.isLetter || $0.isNumber || $0 == "_" || !$0.isASCII } ?? false
   }
 
-  func line(of index: Int) -> Int { lineStarts.count { $0 <= tokens[index].offset } }
+  func line(of index: Int) -> Int { tokens[index].line }
+
+  /// Whether a token is the first in its line, or lies beyond the end of the file.
+  func startsLine(_ index: Int) -> Bool {
+    guard tokens.indices.contains(index), index > 0 else { return true }
+    return tokens[index].line > tokens[index - 1].line
+  }
 
   func index(line: Int, column: Int) -> Int? {
     guard lineStarts.indices.contains(line - 1) else { return nil }

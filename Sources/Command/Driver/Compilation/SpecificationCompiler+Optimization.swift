@@ -7,19 +7,28 @@ extension SpecificationCompiler {
   /// `CopyRemoval` removes the copies of these arguments, and LLVM then optimises the rest. `ColdCode` takes
   /// no part in this.
   ///
-  /// - Parameter work: The work folder. Its program file holds the IR on entry, and the program on success.
+  /// - Parameters:
+  ///   - work: The work folder. Its program file holds the IR on entry, and the program on success.
+  ///   - reference: For flat code, waits for the object file that completes the program.
   /// - Returns: Whether the program was built.
-  func optimize(in work: WorkFolder, with optimizer: URL) async throws -> Bool {
+  func optimize(in work: WorkFolder, with optimizer: URL, isFlat: Bool = false, linking reference: () async throws -> String? = { nil }) async throws -> Bool {
     guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
-    receiveIR(ir)
+    if !isFlat { receiveIR(ir) }
     let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
     let code = ColdCode(splitting: prepared, use: Self.use)
     async let cold = translate(code.cold ?? "", named: "cold", by: optimizer, Self.withoutOptimizer, in: work)
 
-    let hot = dialect.contains(.swiftValues) ? ShortStrings.inliningTests(in: code.hot) : code.hot
+    let hot = isFlat || dialect.contains(.swiftValues) ? ShortStrings.inliningTests(in: code.hot) : code.hot
     guard let output = try await translate(hot, by: optimizer, Self.firstStage, in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
+    if isFlat {
+      guard let plain = try await translate(CopyRemoval.apply(to: inlined), by: optimizer, Self.lastStage, in: work),
+        let cold = try await cold, let reference = try await reference()
+      else { return false }
+      return try await link([plain, cold, reference], in: work)
+    }
+
     let module = TracedModule(CopyRemoval.apply(to: inlined), isInstrumented: !omittedStages.contains(.tracing))
     async let instrumented = translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
     guard let plain = try await translate(module.plain, by: optimizer, lastStage, in: work),
@@ -45,11 +54,11 @@ extension SpecificationCompiler {
   /// LLVM 21 would use that selector for functions marked `optnone`. It folds a load of Swift's error register into a
   /// comparison, as if the register were an address. Swift itself never emits such a load, but the first stage leaves
   /// one where it has inlined a call to a function with typed throws.
-  ///
+  private static let lastStage: [String] = ["-O2", "-c", "-mllvm", "-fast-isel=false"] + withoutSplitting
+
   /// Code on Swift's collections spends its time in the standard library, so a second round of optimisation gains nothing.
   private var lastStage: [String] {
-    ["-O2", "-c", "-mllvm", "-fast-isel=false"] + Self.withoutSplitting
-      + (dialect.contains(.swiftValues) ? ["-Xclang", "-disable-llvm-passes"] : [])
+    Self.lastStage + (dialect.contains(.swiftValues) ? ["-Xclang", "-disable-llvm-passes"] : [])
   }
 
   /// - Returns: The path of clang's output, or nil if clang failed.
@@ -61,7 +70,7 @@ extension SpecificationCompiler {
     return try await run(clang, options + ["-x", "ir", input, "-o", output], in: work).isSuccess ? output : nil
   }
 
-  private func link(_ objects: [String], in work: WorkFolder) async throws -> Bool {
+  func link(_ objects: [String], in work: WorkFolder) async throws -> Bool {
     let arguments = objects + modules.linkArguments + linkArguments() + ["-o", work.program.path]
     return try await run(toolchain.compiler, arguments, in: work).isSuccess
   }

@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckReporting
 import DistCheckSystem
 import Foundation
@@ -15,7 +16,7 @@ struct SpecificationCompiler: Sendable {
   var willCompile: @Sendable () -> Void = {}
   /// The LLVM IR from a recent optimised build, if any. Reusing it saves a run of the compiler.
   var knownIR: String?
-  private let identity: String
+  let identity: String
   /// Whether the type checker should give up early in a file that declares a `Role`, where diagnosing a mistake can
   /// take a very long time.
   private var limitsTypeChecker = true
@@ -31,6 +32,8 @@ struct SpecificationCompiler: Sendable {
     var dialect: Dialect = []
     /// Where the compiler has found errors. Errors that distcheck has added are not included.
     var errors: Set<ErrorLocation> = []
+    /// Set if only the rewritten text of a flat build has failed, so that the ordinary build should be used.
+    var flatFailure: Rewriting?
   }
 
   private struct Rejection: Error {
@@ -74,7 +77,7 @@ struct SpecificationCompiler: Sendable {
   /// The dialect of an earlier build of the file, by this command or by another one. Without such a build, it is the
   /// dialect that the source calls for.
   private var knownDialect: Dialect {
-    file.dialect.value ?? (entry(for: Build(.unoptimized)) ?? entry(for: Build(.optimized)))?.dialect
+    file.dialect.value ?? (entry(for: Build(.unoptimized)) ?? entry(for: Build(.optimized)) ?? entry(for: Build(.flat)))?.dialect
       ?? DialectChoice(for: file.sources.map(\.source)).evident
   }
 
@@ -122,7 +125,11 @@ struct SpecificationCompiler: Sendable {
         log(build, inputs)
         let declarations =
           try await dialect.declarations(for: file.sources.map(\.source)) + declarationsForBoundedNetworks(in: build)
-        try await compile(build, main: main + declarations, in: work, &diagnostics)
+        if build.kind == .flat {
+          try await compileFlat(build, declarations: declarations, in: work, &diagnostics)
+        } else {
+          try await compile(build, main: main + declarations, in: work, &diagnostics)
+        }
       }
 
       if modules.areOutdated {
@@ -134,6 +141,8 @@ struct SpecificationCompiler: Sendable {
       // run.
       if !diagnostics.isEmpty { log("warned \(program.path)") }
       return Outcome(program: .success(program), diagnostics: diagnostics, dialect: dialect)
+    } catch let failure as FlatFailure {
+      return Outcome(program: .failure(CommandError(.internalError, failure.rewriting.text)), flatFailure: failure.rewriting)
     } catch let rejection as Rejection {
       return Outcome(
         program: .failure(rejection.error), diagnostics: diagnostics, dialect: dialect, errors: rejection.locations)
@@ -197,7 +206,7 @@ struct SpecificationCompiler: Sendable {
     return result.output
   }
 
-  private func store(_ text: String, inputs: String) throws {
+  func store(_ text: String, inputs: String) throws {
     let work = try cache.workFolder()
     try Data(text.utf8).write(to: work.program)
     _ = try store(work, inputs: inputs, isText: true)
@@ -215,7 +224,12 @@ struct SpecificationCompiler: Sendable {
     let importsPackage = !modules.isEmpty
     let traits = traits.value { GeneratedSource.traits(of: file, importsPackage: importsPackage) }
     return GeneratedSource.main(for: file, build: build, traits: traits, importsPackage: importsPackage)
-      + (build.kind == .unoptimized ? "" : omissionOfLemmas.value { GeneratedSource.omissionOfLemmas(in: file) })
+      + additions(to: build)
+  }
+
+  /// The declarations that shadow the library's in a build, whatever its dialect.
+  func additions(to build: Build) -> String {
+    (build.kind == .unoptimized ? "" : omissionOfLemmas.value { GeneratedSource.omissionOfLemmas(in: file) })
       + UnboundedNetworks.declarations(for: file, capacity: build.networkCapacity)
   }
 
@@ -241,8 +255,10 @@ struct SpecificationCompiler: Sendable {
 
   // MARK: Compiling
 
-  private var moduleArguments: [String] {
-    ["-module-name", "CheckedSpecification"] + modules.compilerFlags + toolchain.library.compilerFlags
+  private var moduleArguments: [String] { moduleArguments(named: "CheckedSpecification") }
+
+  func moduleArguments(named name: String) -> [String] {
+    ["-module-name", name] + modules.compilerFlags + toolchain.library.compilerFlags
       + moduleCacheArguments
   }
 
@@ -259,7 +275,7 @@ struct SpecificationCompiler: Sendable {
   /// Examples need less than a tenth of this limit.
   var typeCheckerLimit: [String] { hasPrograms && limitsTypeChecker ? ["-solver-scope-threshold=10000"] : [] }
 
-  private func compile(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
+  func compile(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
     let generated = try work.write(main, to: GeneratedSource.mainName)
     // Compile copies, so that the program matches the text in its cache key even if a file is saved during the build.
     let sources = try file.sources.map {
@@ -270,6 +286,8 @@ struct SpecificationCompiler: Sendable {
     let product: [String]
     if optimizer != nil || build.kind == .ir {
       product = ["-emit-irgen"]
+    } else if build.kind == .reference {
+      product = ["-c"]
     } else {
       let library = sharesLibrary(build) ? try await sharedLibrary() : nil
       product =

@@ -11,6 +11,7 @@ package enum SideWork: String, Sendable {
   case sharedState
   case iterationOrder
   case hashValues
+  case flatCode
 
   case sharedLinks
   case growth
@@ -35,6 +36,7 @@ package enum SideWork: String, Sendable {
     case .sharedState: "the test for variables outside the state"
     case .iterationOrder: "the test of iteration orders"
     case .hashValues: "the test for dependence on hash values"
+    case .flatCode: "the comparison with Swift's own collections"
     case .sharedLinks: "the search for a request and a reply on one link"
     case .growth: "the search for a field that grows"
     case .size, .requestedSize: "the analysis of the size"

@@ -52,8 +52,7 @@ package struct RequestedFeatures: Equatable, Sendable {
     demand(.temporalProperties, if: options.checksLiveness && system.properties.contains(where: \.isTemporal))
     prefer(.quantities, if: options.checksLiveness && !system.quantities.isEmpty)
     prefer(.lateRequests, if: options.dropsLateRequests && system.reductions.lateRequests != nil)
-    let canRememberSteps = system.suitsStepCache || system.footprintControl(under: options.tables) != nil
-    prefer(.stepCache, if: options.tables.use != .never && canRememberSteps)
+    prefer(.stepCache, if: options.tables.use != .never && system.suitsStepCache)
 
     let hasCalls = system.reductions.callReduction?.isActive ?? (system.reductions.makeCallReduction != nil)
     prefer(.mergedCalls, if: options.mergesCalls && hasCalls)

@@ -11,16 +11,35 @@ package struct PooledContent {
 
   @inlinable package var number: UInt64 { header.pointee.number }
   /// Distinguishes the cases of an enum, or the types in an existential. It is 0 for a collection.
-  @inlinable package var tag: UInt64 { header.pointee.tag }
-  @inlinable package var size: Int { header.pointee.size }
-  @inlinable var isLong: Bool { size > CE_LONG_BYTES }
+  @inlinable package var tag: UInt64 { ce_tag(header) }
+  @inlinable package var size: Int { Int(header.pointee.size) }
+  @inlinable var isWhole: Bool { header.pointee.form == CE_WHOLE }
+
+  /// The places of the elements, if the value is stored as a list of entries with this stride.
+  @inlinable @inline(__always)
+  package func entries(ofStride stride: Int) -> UnsafeBufferPointer<ce_place>? {
+    guard header.pointee.form == CE_LISTED, header.pointee.stride == stride else { return nil }
+    return UnsafeBufferPointer(start: ce_entries(header), count: Int(header.pointee.size / UInt32(header.pointee.stride)))
+  }
+
+  /// Calls the body with the address and the index of each element. An address is only valid inside the body.
+  @inlinable @inline(__always)
+  package func forEachElement(ofStride stride: Int, _ body: (UnsafeRawPointer, Int) -> Void) {
+    let entries = entries(ofStride: stride)
+    let copy = entries == nil && !isWhole ? temporaryCopy() : nil
+    let bytes = copy ?? UnsafeRawPointer(header + 1)
+    for index in 0..<(entries?.count ?? size / stride) {
+      body(entries.map { ce_entry_bytes($0[index]) } ?? bytes + index &* stride, index)
+    }
+    copy?.deallocate()
+  }
 
   /// The canonical bytes of the elements, one stride after another, with zeros up to the end of the last word.
   ///
-  /// A long value has to be copied for this, and the copy is kept. Code that a search runs for each value of a
-  /// collection therefore uses `withBytes`.
+  /// A collection may have to be copied for this, and the copy is kept. Code that a search runs for each value of a
+  /// collection therefore uses `forEachElement` or `withBytes`.
   @inlinable package var bytes: UnsafeRawPointer {
-    guard isLong else { return UnsafeRawPointer(header + 1) }
+    if isWhole { return UnsafeRawPointer(header + 1) }
     guard let copy = ce_lasting_bytes(header) else { raiseSignal(.fullPool) }
     return copy
   }
@@ -30,7 +49,7 @@ package struct PooledContent {
   package func withBytes<Result, Failure>(_ body: (UnsafeRawPointer) throws(Failure) -> Result) throws(Failure)
     -> Result
   {
-    let copy = isLong ? temporaryCopy() : nil
+    let copy = isWhole ? nil : temporaryCopy()
     defer { copy?.deallocate() }
     return try body(copy ?? UnsafeRawPointer(header + 1))
   }
@@ -39,7 +58,7 @@ package struct PooledContent {
   func temporaryCopy() -> UnsafeRawPointer {
     let copy = UnsafeMutableRawPointer.allocate(byteCount: size + 8, alignment: 16)
     copy.storeBytes(of: 0, toByteOffset: size, as: UInt64.self)
-    ce_copy_long_content(header, copy)
+    ce_copy_content(header, copy)
     return UnsafeRawPointer(copy)
   }
 
@@ -50,8 +69,34 @@ package struct PooledContent {
   /// Interns the given bytes: finds them in the pool, or adds them.
   @inlinable
   package init(tag: UInt64 = 0, bytes: UnsafeRawPointer?, size: Int) {
-    guard let header = ce_intern(ce_shared_pool(), tag, bytes, size) else { raiseSignal(.fullPool) }
+    self.init(interned: ce_intern(ce_shared_pool(), tag, bytes, size))
+  }
+
+  /// Interns the images of a collection's elements.
+  ///
+  /// - Parameter mayBeDraft: Whether only a state will refer to the value, and no other value; see `Drafts`.
+  @inlinable
+  package init(elements: UnsafeRawPointer?, count: Int, stride: Int, mayBeDraft: Bool = false) {
+    self.init(interned: ce_intern_elements(elements, count, stride, mayBeDraft))
+  }
+
+  @inlinable
+  package init(entries: UnsafePointer<ce_place>, count: Int, stride: Int, mayBeDraft: Bool) {
+    self.init(interned: ce_intern_entries(entries, count, stride, mayBeDraft))
+  }
+
+  @inlinable
+  init(interned header: UnsafePointer<ce_content>?) {
+    guard let header else { raiseSignal(.fullPool) }
     self.header = header
+  }
+
+  /// Interns the image of one element, for `init(entries:count:stride:mayBeDraft:)`.
+  @inlinable
+  package static func entry(_ image: UnsafeRawPointer, stride: Int) -> ce_place {
+    let place = ce_intern_entry(image, stride)
+    if place == 0 { raiseSignal(.fullPool) }
+    return place
   }
 
   package init(text: String) {
@@ -81,14 +126,10 @@ package struct PooledContent {
 
 extension PooledContent {
   package static func saveAll(to writer: inout CheckpointWriter) throws(FileError) {
-    // Another search in this process may add contents meanwhile, so both passes start from the same pool entry.
-    let newest = ce_earlier_content(ce_shared_pool(), nil)
+    // Another search in this process may add contents meanwhile, so both passes end at the same mark.
+    let mark = ce_mark_pool(ce_shared_pool())
     func all() -> some Sequence<PooledContent> {
-      sequence(state: newest) { next -> PooledContent? in
-        guard let header = next else { return nil }
-        next = ce_earlier_content(ce_shared_pool(), header)
-        return PooledContent(header: header)
-      }
+      sequence(state: 0 as UInt64) { ce_next_content(ce_shared_pool(), mark, &$0).map(PooledContent.init(header:)) }
     }
 
     try writer.put(all().count { _ in true })
@@ -103,14 +144,15 @@ extension PooledContent {
     }
   }
 
-  package static func restoreAll(from reader: inout CheckpointReader) throws(FileError) {
+  package static func restoreAll(of layout: Layout, from reader: inout CheckpointReader) throws(FileError) {
+    let strides = CollectionStrides(layout)
     for _ in 0..<(try reader.readCount("the number of pooled values", words: 2)) {
       let tag = try reader.read()
       let size = try reader.readNumber("the size of a pooled value", atMost: 8 * reader.rest)
       var words: [UInt64] = []
       while 8 * words.count < size { words.append(try reader.read()) }
 
-      guard ce_intern(ce_shared_pool(), tag, words, size) != nil else {
+      guard strides.intern(tag: tag, bytes: words, size: size) else {
         throw FileError(reader.path, reason: "there is not enough memory to load its values")
       }
     }

@@ -72,6 +72,7 @@ package final class PooledType: Equatable {
 
   package func addresses(in content: PooledContent) -> [UnsafeRawPointer] {
     guard let element = element(tag: content.tag) else { return [] }
+    if let entries = content.entries(ofStride: element.stride) { return entries.map { ce_entry_bytes($0) } }
     return stride(from: 0, to: content.size, by: element.stride).map { content.bytes + $0 }
   }
 

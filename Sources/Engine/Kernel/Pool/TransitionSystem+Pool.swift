@@ -7,10 +7,8 @@ package final class PoolUsage: Sendable {
   /// Makes the calling thread forget the Swift values that it has built from pool entries. It must not be evaluating
   /// the specification.
   package let forgetDecodedValues: @Sendable () -> Void
-  let footprints: FootprintControl?
 
-  package init(footprints: FootprintControl?, forgetDecodedValues: @escaping @Sendable () -> Void) {
-    self.footprints = footprints
+  package init(forgetDecodedValues: @escaping @Sendable () -> Void) {
     self.forgetDecodedValues = forgetDecodedValues
     _ = ce_take_added_bytes()
   }

@@ -11,6 +11,8 @@ package struct SearchFacts: Equatable, Sendable {
   package var tables: TableStatistics?
   /// The same for the step cache.
   package var stepCache: TableStatistics?
+  /// Whether the search ran flat code, and if not, why. Nil if the command did not consider a flat build.
+  package var rewriting: Rewriting?
   /// The number of distinct states if messages are ignored. Set only by a search with any number of messages.
   package var coreCount: Int?
   /// The fields that the search reset in states where their values could no longer be read.

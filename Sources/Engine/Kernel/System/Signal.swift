@@ -11,6 +11,8 @@ package struct Signal: Equatable, Sendable {
   package enum Kind: UInt8, Sendable {
     /// Some code inspects a sealed network; see `Layout.NetworkSite.seal`. `ce_query_network` uses the raw value.
     case networkRead = 0
+    /// The flat collections of one evaluation need too much memory. `flat.c` uses the raw value.
+    case fullArena = 1
     /// An evaluation has more combinations of answers from sealed networks than the search tries.
     case tooManyAnswers
 
@@ -36,7 +38,7 @@ package struct Signal: Equatable, Sendable {
 
   /// The text for the user, if nothing has handled the signal.
   var message: String {
-    kind == .fullPool
+    kind == .fullPool || kind == .fullArena
       ? "distcheck cannot store another value, because memory is exhausted or two values have the same hash"
       : "nothing handled the internal signal \(kind); this is a bug in distcheck"
   }

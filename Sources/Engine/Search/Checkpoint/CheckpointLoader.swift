@@ -35,7 +35,7 @@ final class CheckpointLoader<Store: SavedStore> {
     }
     counters.isAcyclicSoFar = try reader.readNumber("the flag that marks the graph as acyclic", atMost: 1) == 1
 
-    if system.hasPooledValues { try PooledContent.restoreAll(from: &reader) }
+    if system.hasPooledValues { try PooledContent.restoreAll(of: system.layout, from: &reader) }
     try store.restore(from: &reader)
     guard store.newEntryCount + (spill?.states.count ?? 0) == counters.storedStates else {
       throw reader.damaged("it does not contain the expected \(counters.storedStates) states")

@@ -117,11 +117,13 @@ final class Expander<Store: StateStore> {
 
   func advanceGuarded() {
     if worker.tabled.sourceCount > 0 { worker.tabled.advance(self) }
-    while isBusy && !workerState.pointee.wantsRoom {
-      do {
-        try catchingEvaluationErrors { self.advance() }
-      } catch {
-        worker.recovery.recover(error, worker.guardFilter?.filtered)
+    Drafts.using(workspace.drafts) {
+      while isBusy && !workerState.pointee.wantsRoom {
+        do throws(EvaluationError) {
+          try catchingEvaluationErrors { self.advance() }
+        } catch {
+          worker.recovery.recover(error, worker.guardFilter?.filtered)
+        }
       }
     }
   }
@@ -301,6 +303,7 @@ final class Expander<Store: StateStore> {
     }
 
     workerState.pointee.clearSuccessors()
+    workspace.drafts?.discard()
     worker.recovery.state.pointee.isCareful = false
     workerState.pointee.site = .none
   }
@@ -392,6 +395,8 @@ final class Expander<Store: StateStore> {
       packing.pack(block.successors, into: block.packed, count: workerState.pointee.count, omitted: omitted)
     }
 
+    workspace.drafts?.keep(
+      block.successors, count: workerState.pointee.count, words: packing.stateWords, omitted: omitted)
     worker.stopping.noteSuccessors(omitted: omitted)
     if workerState.pointee.depth > 0 {
       worker.cycleHints.pointee.changes?.note(block, count: workerState.pointee.count, omitted: omitted)

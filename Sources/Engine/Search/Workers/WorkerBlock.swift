@@ -10,6 +10,7 @@ final class WorkerBlock {
   let packing: Packing
   let checks: PropertyChecks
   let canonicalizer: Canonicalizer?
+  let drafts: Drafts?
   let control: UnsafeMutablePointer<SearchControl>
   let block: SuccessorBlock
   let workerState: UnsafeMutablePointer<WorkerState>
@@ -27,6 +28,7 @@ final class WorkerBlock {
     packing = system.packing
     checks = PropertyChecks(system)
     canonicalizer = setup.system.symmetry.map { Canonicalizer($0, control: control) }
+    drafts = Drafts(system)
     isLossy = Store.isLossy
     memoWidth = store.memoWidth
 
@@ -49,6 +51,7 @@ final class WorkerBlock {
     workerState.deinitialize(count: 1).deallocate()
     block.deallocate()
     canonicalizer?.deallocate()
+    drafts?.deallocate()
   }
 
   /// Abandons the block, because the search was stopped and cannot wait for it. The worker takes no further blocks.
@@ -79,6 +82,7 @@ final class WorkerBlock {
     var state = Array(UnsafeBufferPointer(start: block.successors + k * packing.stateWords, count: packing.stateWords))
     // A successor that the state constraint excludes may not have been canonicalised yet.
     canonicalizer?.canonicalize(&state)
+    drafts?.keep(state, count: 1, words: state.count)
     return .state(packing.pack(state), depth: workerState.pointee.depth + 1, parent(ofSuccessor: k))
   }
 

@@ -32,11 +32,11 @@ struct Program {
       channel.send(.sizes(try logEntry.sizes(for: log)))
     case .verify(let subject, let request): try VerifyTask(mapped(subject), request).run()
     case .drive(let subject, let request): try DriveTask(target: mapped(subject), request: request).run()
-    case .check(let subject, let request): try CheckTask(find(subject), request.normalized, in: world).run()
+    case .check(let subject, let request): try CheckTask(findWithFlatCode(subject), request.normalized, in: world).run()
     case .replay(let subject, let token): try ReplayTask(target: find(subject), text: token).run()
     case .serve(let subject, let path): try SpecificationServer(find(subject).system().named()).serve(path, channel)
     case .write(let subject, let request): try LogTask(find(subject), request).run()
-    case .simulate(let subject, let request): try SimulateTask(find(subject), request).run()
+    case .simulate(let subject, let request): try SimulateTask(findWithFlatCode(subject), request).run()
     case .explain(let subject, let request): try ExplainTask(find(subject), request).run()
     case .explore(let subject, let request): try ExploreTask(find(subject), request).run()
     case .prove(let subject, let request):
@@ -45,7 +45,7 @@ struct Program {
       try ProveTask(target: target, request: request).run()
     case .draw(let subject, let request): try GraphTask(target: find(subject), request: request).run()
     case .summarize(let subject, let request): try SummaryTask(target: find(subject), request: request).run()
-    case .compare(let subject, let request): try CompareTask(target: find(subject), request: request).run()
+    case .compare(let subject, let request): try CompareTask(target: findWithFlatCode(subject), request: request).run()
     case .outcomes(let subject, let goals, let maxStates, let timeout):
       try OutcomesTask(target: find(subject), goals: goals, maxStates: maxStates, timeoutMilliseconds: timeout).run()
     case .sieve(let subject, let code, let path):
@@ -75,7 +75,7 @@ struct Program {
     Array(zip(sizeNames(of: model) ?? entry.sizeNames, model.sizes.prefix(entry.sizeNames.count)))
   }
 
-  private func find(_ subject: Request.Subject) throws(Event.Failure) -> Target {
+  func find(_ subject: Request.Subject) throws(Event.Failure) -> Target {
     var all = try models()
     if all.dropFirst(subject.model).first?.model.fixedInputs.contains(.fixedRandomNumbers) == true {
       // The initialisers of the model's constants may draw numbers too.

@@ -121,8 +121,17 @@ public enum SpecificationProgram {
   /// Declares that the specification's source may read a clock.
   public static func declareClocks() { ProgramTraits.mayReadClock = true }
 
-  /// Declares that the specification's code does not print, and changes nothing outside its state.
-  public static func declareNoSideEffects() { ProgramTraits.hasNoSideEffects = true }
+  /// Has no effect.
+  public static func declareNoSideEffects() {}
+
+  /// The specifications as they were compiled against flat collections. Empty if they were not.
+  nonisolated(unsafe) private(set) static var flatEntries: [Entry] = []
+
+  /// Declares a second version of the specifications, which the command has rewritten for flat collections.
+  public static func declare(flat entries: [Entry]) {
+    flatEntries = entries
+    FlatCode.isLinked = true
+  }
 
   /// Declares what else the specification's behaviour might depend on, apart from its state.
   ///

@@ -6,10 +6,18 @@ import DistCheckReporting
 extension Target {
   /// The test for all hidden inputs, which unlike the library's includes initialisers, globals and hash values.
   ///
-  /// - Parameter system: The target's system, without reductions.
-  func hiddenInputs(in system: TransitionSystem) -> HiddenInputs.Test {
+  /// Flat code is first compared with the reference, on which the test then runs.
+  ///
+  /// - Parameter searched: The target's system, without reductions.
+  func hiddenInputs(in searched: TransitionSystem) -> HiddenInputs.Test {
     { scope, steps, budget in
+      let reference = referenceSystem()
+      let difference = reference.flatMap { FlatComparison.difference(of: searched, to: $0, scope, steps, within: budget) }
+      let system = reference ?? searched
       var found = model.hiddenInputs(in: system, scope, steps, within: budget) { try? program.mapped(subject).model }
+      // A hidden input explains the difference, and would be reported for Swift's own collections too.
+      if let difference, found.fault == nil { flatCode?.objection = "the rewritten \(difference) has other results" }
+      if reference == nil { flatCode?.objection = "the model cannot be set up again" }
       guard found.fault == nil, scope.isReachable || model.script != nil && !scope.isFailure,
         ProgramTraits.hashSeedCount > 0
       else { return found }

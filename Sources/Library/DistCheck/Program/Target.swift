@@ -29,6 +29,7 @@ struct Target {
   /// False once a search has begun, because the command would take another announcement for a return to the start.
   private var announcesStart: Bool = true
   var witnesses: [String] = []
+  var flatCode: FlatCode?
 
   init(_ declared: Model, of entry: SpecificationProgram.Entry, _ subject: Request.Subject, in program: Program)
     throws(Event.Failure)
@@ -114,7 +115,8 @@ struct Target {
     if announcesStart { program.channel.send(.began(.start)) }
     var system: TransitionSystem
     var declaration: String?
-    do { system = try model.lowered() } catch { throw failure(error) }
+    do { system = try (flatCode?.replacingFunctions(of: model) ?? model).lowered() } catch { throw failure(error) }
+    if let objection = flatCode?.objection { throw .retry(.cannotUseFlatCode, because: objection) }
     // Tasks call `hiddenInputs(in:)` instead, which tests more.
     system.findHiddenInputs = nil
 

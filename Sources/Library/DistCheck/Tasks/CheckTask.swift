@@ -69,6 +69,8 @@ struct CheckTask: ModelTask {
     var result = if let known = early?.result { known } else { try search(checker) }
     if plain.hasPooledValues && result.holds { channel.showLastTest(after: result) }
     result.check(target.hiddenInputs(in: plain), within: .current)
+    try target.requireFlatCodeToHold(after: result.fault)
+    if target.flatCode != nil { result.facts.rewriting = .used }
     if result.isEngineFault, let message = result.fault?.fault.message {
       throw .specification(.internalError, message, model: model)
     }

@@ -64,6 +64,7 @@ struct SimulateTask: ModelTask {
     }
     if result.stopReason == .timeout { SideBudget.current.allow(max(testingTime ?? .zero, .milliseconds(400))) }
     result.check(target.hiddenInputs(in: system), on: walked.sample, within: .current)
+    try target.requireFlatCodeToHold(after: result.fault)
 
     var report = SimulationReport(
       result, specification: specification, model: model.name,

@@ -20,8 +20,6 @@ package enum ProgramTraits {
   nonisolated(unsafe) package static var hasGlobals: Bool = false
   /// Whether the source may change something outside the state: a global, an object or a captured variable.
   nonisolated(unsafe) package static var mayShareState: Bool = false
-  /// Whether an evaluation can be abandoned anywhere, because it takes no lock and changes nothing outside its state.
-  nonisolated(unsafe) package static var hasNoSideEffects: Bool = false
   /// The number of processes with other hash values that a model is compared in.
   nonisolated(unsafe) package static var hashSeedCount: Int = 0
   /// The properties and the globals of the source, one per line: the enclosing type, the name, the line and the file,

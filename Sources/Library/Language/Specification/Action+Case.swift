@@ -18,7 +18,7 @@ public func On<State, let capacity: Int, Message, A>(
   when isEnabled: @escaping (borrowing State, A) -> Bool = { _, _ in true },
   then effect: @escaping (inout State, A) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Message, A>(kind)
+  let matcher = CaseMatcher<Message, Message, A>(kind)
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -40,7 +40,7 @@ public func On<State, let capacity: Int, Message>(
   when isEnabled: @escaping (borrowing State) -> Bool = { _ in true },
   then effect: @escaping (inout State) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Message, Void>(equalTo: kind)
+  let matcher = CaseMatcher<Message, Message, Void>(equalTo: kind)
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -58,7 +58,7 @@ public func On<State, let capacity: Int, Message, A, B>(
   when isEnabled: @escaping (borrowing State, A, B) -> Bool = { _, _, _ in true },
   then effect: @escaping (inout State, A, B) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Message, (A, B)>({ kind($0.0, $0.1) })
+  let matcher = CaseMatcher<Message, Message, (A, B)>({ kind($0.0, $0.1) })
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -82,7 +82,7 @@ public func On<
   when isEnabled: @escaping (borrowing State, A, B, C) -> Bool = { _, _, _, _ in true },
   then effect: @escaping (inout State, A, B, C) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Message, (A, B, C)>({ kind($0.0, $0.1, $0.2) })
+  let matcher = CaseMatcher<Message, Message, (A, B, C)>({ kind($0.0, $0.1, $0.2) })
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -108,7 +108,7 @@ public func On<State, let capacity: Int, Message: AddressedMessage, A>(
   when isEnabled: @escaping (borrowing State, Message, A) -> Bool = { _, _, _ in true },
   then effect: @escaping (inout State, Message, A) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Message.Body, A>(kind)
+  let matcher = CaseMatcher<Message, Message.Body, A>(kind)
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -130,7 +130,7 @@ public func On<State, let capacity: Int, Message: AddressedMessage>(
   when isEnabled: @escaping (borrowing State, Message) -> Bool = { _, _ in true },
   then effect: @escaping (inout State, Message) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Message.Body, Void>(equalTo: kind)
+  let matcher = CaseMatcher<Message, Message.Body, Void>(equalTo: kind)
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -148,7 +148,7 @@ public func On<State, let capacity: Int, Message: AddressedMessage, A, B>(
   when isEnabled: @escaping (borrowing State, Message, A, B) -> Bool = { _, _, _, _ in true },
   then effect: @escaping (inout State, Message, A, B) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Message.Body, (A, B)>({ kind($0.0, $0.1) })
+  let matcher = CaseMatcher<Message, Message.Body, (A, B)>({ kind($0.0, $0.1) })
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -172,7 +172,7 @@ public func On<
   when isEnabled: @escaping (borrowing State, Message, A, B, C) -> Bool = { _, _, _, _, _ in true },
   then effect: @escaping (inout State, Message, A, B, C) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Message.Body, (A, B, C)>({ kind($0.0, $0.1, $0.2) })
+  let matcher = CaseMatcher<Message, Message.Body, (A, B, C)>({ kind($0.0, $0.1, $0.2) })
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in

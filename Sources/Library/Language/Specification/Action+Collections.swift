@@ -107,7 +107,7 @@ extension Action {
     then effect: @escaping (inout State, Elements.Element) -> Void
   ) {
     table = InstanceLoop<State>.choosing(
-      name, file, line, fairness, fault, owners: 1, [], elements: { s, _ in Array(elements(s.pointee)) },
+      name, file, line, fairness, fault, owners: 1, [], elements: { s, _ in elements(s.pointee) },
       isEnabled: { s, _, choice in isEnabled(s.pointee, choice) },
       effect: { s, _, _, choice in effect(&s.pointee, choice) })
   }
@@ -122,14 +122,9 @@ extension Action {
     then effect: @escaping (inout State, A.Element, Elements.Element) -> Void
   ) {
     let a = ConstantChoices(a)
-    // A cast in each state would cost more than most steps.
-    let isContainer = Elements.self is any Choosable.Type
     table = InstanceLoop<State>.choosing(
       name, file, line, fairness, fault, owners: a.count, [a.parameter(period: 1)],
-      elements: { s, owner in
-        let all = elements(s.pointee, a[owner])
-        return isContainer ? choices(in: all) : Array(all)
-      },
+      elements: { s, owner in elements(s.pointee, a[owner]) },
       isEnabled: { s, owner, choice in isEnabled(s.pointee, a[owner], choice) },
       effect: { s, _, owner, choice in effect(&s.pointee, a[owner], choice) })
   }
@@ -182,42 +177,5 @@ func choices<Elements: Sequence>(in elements: Elements) -> [Elements.Element] {
   guard let container = elements as? any Choosable else { return Array(elements) }
   return (0..<container.choiceCount).compactMap { index in
     container.choice(at: index).flatMap { $0 as? Elements.Element }
-  }
-}
-
-extension InstanceLoop {
-  /// Builds an action whose first parameter (the owner) selects a collection, and whose second parameter is an element
-  /// of that collection. The owner is the least significant digit of the ordinal.
-  ///
-  /// - Parameter describing: Turns the chosen element into the parameters that reports show.
-  @inlinable
-  static func choosing<Choice>(
-    _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?, owners: Int,
-    _ ownerParameters: [ChosenParameter],
-    describing: (@escaping (UnsafeRawPointer, Int) -> Choice?) -> [ChosenParameter] = { [ChosenParameter($0)] },
-    elements: @escaping (UnsafePointer<State>, _ owner: Int) -> [Choice],
-    isEnabled: @escaping (UnsafePointer<State>, _ owner: Int, Choice) -> Bool,
-    effect: @escaping (UnsafeMutablePointer<State>, UnsafePointer<State>, _ owner: Int, Choice) -> Void
-  ) -> ActionTable {
-    func choices(_ source: UnsafeRawPointer, _ owner: Int) -> [Choice] {
-      sortedByContent(elements(source.assumingMemoryBound(to: State.self), owner))
-    }
-    func count(_ all: [[Choice]]) -> Int { instances(owners, all.reduce(0) { max($0, $1.count) }) }
-    let chosen = describing { source, k in choices(source, k % owners).dropFirst(k / owners).first }
-
-    var table = ActionTable(
-      name, file, line, fairness, fault, choosing: ownerParameters + chosen,
-      instanceCount: { source in count((0..<owners).map { choices(source, $0) }) },
-      expand: { source, buffer, first, limit in
-        let all = (0..<owners).map { choices(source, $0) }
-        return explore(
-          source, buffer, first, limit, count: count(all),
-          isEnabled: { s, k in
-            k / owners < all[k % owners].count && isEnabled(s, k % owners, all[k % owners][k / owners])
-          },
-          effect: { s, old, k in effect(s, old, k % owners, all[k % owners][k / owners]) })
-      })
-    table.listsChoices = true
-    return table
   }
 }

@@ -99,8 +99,8 @@ struct InstanceArguments {
           specificationFailure("cannot read the action's argument, because the instance does not exist")
         }
         _ = write(state, instance, parameter, bytes)
-        return T.self is any Finite.Type
-          ? value(ofOrdinal: bytes.load(as: Int.self)) : loadImage(bytes)
+        if T.self is any Finite.Type { return value(ofOrdinal: bytes.load(as: Int.self)) }
+        return Handles.occur(in: T.self) ? Images.loadPooled(bytes) : loadImage(bytes)
       }
     }
   }

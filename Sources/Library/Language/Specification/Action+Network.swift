@@ -20,7 +20,7 @@ extension Network {
   mutating func receive(_ ordinal: Int) -> Message {
     let (index, stays) = receipt(ordinal)
     let message = elements[index]
-    if !stays { elements.remove(at: index) }
+    if !stays { removeMessage(at: index) }
     return message
   }
 
@@ -128,7 +128,7 @@ extension Action {
         source, buffer, first, last,
         count: network.of(source).pointee.choiceCount > limit ? network.of(source).pointee.choiceCount : 0,
         isEnabled: { s, k in network.of(s).pointee.isDeliverable(at: k) },
-        effect: { s, _, k in network.of(s).pointee.elements.remove(at: k) })
+        effect: { s, _, k in network.of(s).pointee.removeMessage(at: k) })
     }
     table.lossOffset = network.offset
   }
@@ -149,7 +149,7 @@ extension Action {
         source, buffer, first, limit,
         count: network.of(source).pointee.markedTransport.loses ? network.of(source).pointee.elements.count : 0,
         isEnabled: { s, k in network.of(s).pointee.isDeliverable(at: k) },
-        effect: { s, _, k in network.of(s).pointee.elements.remove(at: k) })
+        effect: { s, _, k in network.of(s).pointee.removeMessage(at: k) })
     }
     table.lossOffset = network.offset
   }

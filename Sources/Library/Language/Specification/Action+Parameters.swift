@@ -276,13 +276,21 @@ extension Action {
 @usableFromInline
 struct ValueIdentity<T> {
   private let ordinal: ((UnsafeRawPointer) -> Int)?
+  private let holdsHandles: Bool
 
   @usableFromInline @inline(never)
-  init() { ordinal = (T.self as? any Finite.Type)?.readOrdinal }
+  init() {
+    ordinal = (T.self as? any Finite.Type)?.readOrdinal
+    holdsHandles = Handles.occur(in: T.self)
+  }
 
   /// Returns the number of bytes written.
   @usableFromInline @inline(never)
   func write(_ value: T, to bytes: UnsafeMutableRawPointer) -> Int {
+    if holdsHandles {
+      withMemory(of: value) { Images.write($0, T.self, to: bytes) }
+      return MemoryLayout<T>.size
+    }
     guard let ordinal else { return DistCheckLanguage.write(value, to: bytes) }
     return DistCheckLanguage.write(UInt64(withMemory(of: value) { ordinal($0) }), to: bytes)
   }

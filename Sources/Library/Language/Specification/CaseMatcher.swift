@@ -4,16 +4,20 @@ import DistCheckKernel
 /// through its constructor, so the matcher identifies the case by calling that constructor. The matcher's memory is
 /// never released.
 @frozen @usableFromInline
-struct CaseMatcher<Value, Payload> {
+struct CaseMatcher<Message: ValueMessage, Value, Payload> {
   @usableFromInline let tests: UnsafeBufferPointer<Layout.ByteTest>
   /// The bits of each byte that belong to the payload. The other bits may hold the enum's tag.
   @usableFromInline let mask: UnsafePointer<UInt8>
   /// The matcher for values that contain references. If it is set, the other fields are unused.
   @usableFromInline var pooled: UnsafePointer<PooledCase>?
 
+  /// Whether the values are their own images.
+  @inlinable @inline(__always)
+  static var isPlain: Bool { _isPOD(Value.self) && !Message.holdsHandles }
+
   @inlinable @inline(__always)
   func matches(_ value: Value) -> Bool {
-    guard _isPOD(Value.self) else { return withImage(of: value) { pooled.unsafelyUnwrapped.pointee.matches($0) } }
+    guard Self.isPlain else { return withImage(of: value) { pooled.unsafelyUnwrapped.pointee.matches($0) } }
     return withMemory(of: value) { bytes in
       for test in tests where !test.passes(bytes) { return false }
       return true
@@ -22,7 +26,7 @@ struct CaseMatcher<Value, Payload> {
 
   @inlinable @inline(__always)
   func payload(of value: Value) -> Payload {
-    guard _isPOD(Value.self) else { return withImage(of: value) { Images.loadPooled(PooledCase.payload(of: $0)) } }
+    guard Self.isPlain else { return withImage(of: value) { Images.loadPooled(PooledCase.payload(of: $0)) } }
     return withUnsafeTemporaryAllocation(of: Payload.self, capacity: 1) { payload in
       let target = UnsafeMutableRawPointer(payload.baseAddress.unsafelyUnwrapped)
       withMemory(of: value) { source in
@@ -38,7 +42,7 @@ struct CaseMatcher<Value, Payload> {
   /// - Parameter constructor: The constructor of a case with a payload.
   @usableFromInline @inline(never)
   init(_ constructor: (Payload) -> Value) {
-    guard _isPOD(Value.self) else {
+    guard Self.isPlain else {
       guard let pooled = PooledCase(constructor) else { Self.refuse() }
       self = Self(pooled: pooled)
       return
@@ -49,7 +53,7 @@ struct CaseMatcher<Value, Payload> {
   /// - Parameter value: A case without a payload.
   @usableFromInline @inline(never)
   init(equalTo value: Value) {
-    self = _isPOD(Value.self) ? Self(equalToBounded: value) : Self(pooled: PooledCase(equalTo: value))
+    self = Self.isPlain ? Self(equalToBounded: value) : Self(pooled: PooledCase(equalTo: value))
   }
 
   private init(pooled: PooledCase) {

@@ -63,24 +63,57 @@ func sortByContent(_ elements: UnsafeMutableRawPointer, count: Int, _ type: Any.
 }
 
 private func sort(_ elements: UnsafeMutableRawPointer, count: Int, _ codec: ImageCodec, _ cache: ValueCache) {
-  let size = count * codec.stride
-  // A key is an index and then an image. Keys are compared from their ends.
-  let keySize = 8 + (codec.size + 7) / 8 * 8
+  withScratch(count * codec.stride) { copies in
+    copies.copyMemory(from: elements, byteCount: count * codec.stride)
+    withKeys(of: copies, count: count, codec, cache) { keys, keySize in
+      ce_sort_elements(keys, count, keySize)
+      for position in 0..<count {
+        let index = keys.load(fromByteOffset: position * keySize, as: Int.self)
+        (elements + position * codec.stride).copyMemory(from: copies + index * codec.stride, byteCount: codec.size)
+      }
+    }
+  }
+}
 
-  withScratch(count * keySize + size) { keys in
-    let copies = keys + count * keySize
-    copies.copyMemory(from: elements, byteCount: size)
+@usableFromInline @inline(never)
+func rankByContent(
+  _ positions: inout [Int], from start: Int, among elements: UnsafeRawPointer, count: Int, _ type: Any.Type
+) {
+  let cache = ValueCache.current
+  withKeys(of: elements, count: count, cache.codec(of: type), cache) { keys, keySize in
+    func precedes(_ left: Int, _ right: Int) -> Bool {
+      func word(of key: Int, at offset: Int) -> UInt64 { keys.load(fromByteOffset: key &* keySize &+ offset, as: UInt64.self) }
+      var offset = keySize &- 8
+      while offset > 0 && word(of: left, at: offset) == word(of: right, at: offset) { offset &-= 8 }
+      return word(of: left, at: offset) < word(of: right, at: offset)
+    }
+
+    guard positions.count - start > 4 else {
+      for index in start..<positions.count { positions[index] = (0..<count).count { precedes($0, positions[index]) } }
+      return
+    }
+    ce_sort_elements(keys, count, keySize)
+    withUnsafeTemporaryAllocation(of: Int.self, capacity: count) { ranks in
+      for rank in 0..<count { ranks[keys.load(fromByteOffset: rank * keySize, as: Int.self)] = rank }
+      for index in start..<positions.count { positions[index] = ranks[positions[index]] }
+    }
+  }
+}
+
+/// A key is the index of an element, and then its image. Keys are compared from their ends.
+@inline(__always)
+private func withKeys(
+  of elements: UnsafeRawPointer, count: Int, _ codec: ImageCodec, _ cache: ValueCache,
+  _ body: (_ keys: UnsafeMutableRawPointer, _ keySize: Int) -> Void
+) {
+  let keySize = 8 + (codec.size + 7) / 8 * 8
+  withScratch(count * keySize) { keys in
     keys.initializeMemory(as: UInt8.self, repeating: 0, count: count * keySize)
     for index in 0..<count {
       keys.storeBytes(of: index, toByteOffset: index * keySize, as: Int.self)
       codec.writeCanonicalImage(of: elements + index * codec.stride, to: keys + index * keySize + 8, cache)
     }
-
-    ce_sort_elements(keys, count, keySize)
-    for position in 0..<count {
-      let index = keys.load(fromByteOffset: position * keySize, as: Int.self)
-      (elements + position * codec.stride).copyMemory(from: copies + index * codec.stride, byteCount: codec.size)
-    }
+    body(keys, keySize)
   }
 }
 

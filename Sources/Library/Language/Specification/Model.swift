@@ -46,7 +46,7 @@ public struct Model {
   /// Calls `body` with the address of a specification whose constants have their default values.
   package let defaults: (_ body: (UnsafeRawPointer) -> Void) -> Void
   /// Applies a change to the constants, and lowers the specification to an untyped transition system.
-  @usableFromInline let lower: (ConstantChange) throws(SpecificationError) -> TransitionSystem
+  @usableFromInline var lower: (ConstantChange) throws(SpecificationError) -> TransitionSystem
 
   /// Creates a model from a specification with particular sizes and constants.
   @inlinable @inline(never)

@@ -50,10 +50,9 @@ extension InstanceLoop {
     effect: @escaping (UnsafeMutablePointer<State>, Owner, Elements.Element) -> Void
   ) -> ActionTable {
     let owner = owners.values
-    let list = choiceLister(for: Elements.self)
     return choosing(
       name, file, line, fairness, fault, owners: owners.count, owners.parameters,
-      elements: { s, index in list(elements(s, owner(index))) },
+      elements: { s, index in elements(s, owner(index)) },
       isEnabled: { s, index, choice in isEnabled(s, owner(index), choice) },
       effect: { s, _, index, choice in effect(s, owner(index), choice) })
   }

@@ -22,6 +22,12 @@ struct Elements<let capacity: Int, Element> {
   }
 
   @inlinable
+  init(filler: Element) {
+    storage = InlineArray(repeating: filler)
+    size = 0
+  }
+
+  @inlinable
   var count: Int {
     get {
       // This check is optimised away. It only tells the prover that loops over the elements are bounded by the
@@ -148,7 +154,7 @@ extension Elements {
       capacity: capacity, countOffset: MemoryLayout<Self>.offset(of: \.size)!,
       elementsOffset: MemoryLayout<Self>.offset(of: \.storage)!, element: try Layout.ofElement(Element.self),
       isOrdered: isOrdered, links: links)
-    list.needsClearing = !_isPOD(Element.self)
+    list.needsClearing = !_isPOD(Element.self) || list.element.hasPooledValues
     if !isOrdered && !list.element.has(\.isOrdinary) {
       list.areEqual = (Element.self as? any Equatable.Type)?.equalityAtAddresses
     }

@@ -9,16 +9,19 @@ import CDistCheckEngine
 enum Filler<Value> {
   @inlinable
   static var value: Value {
-    guard _isPOD(Value.self) else {
-      let key = unsafeBitCast(Self.self, to: UnsafeRawPointer.self)
-      let address = ce_find_type(key)?.pointee.blanks ?? discoverFiller(of: Value.self, key: key)
-      return address.assumingMemoryBound(to: Value.self).pointee
-    }
+    guard _isPOD(Value.self) else { return discovered }
     return withUnsafeTemporaryAllocation(of: Value.self, capacity: 1) { buffer in
       let bytes = UnsafeMutableRawPointer(buffer.baseAddress!)
       bytes.initializeMemory(as: UInt8.self, repeating: 0, count: MemoryLayout<Value>.stride)
       return bytes.load(as: Value.self)
     }
+  }
+
+  @inlinable @inline(__always)
+  static var discovered: Value {
+    let key = unsafeBitCast(Self.self, to: UnsafeRawPointer.self)
+    let address = ce_find_type(key)?.pointee.blanks ?? discoverFiller(of: Value.self, key: key)
+    return address.assumingMemoryBound(to: Value.self).pointee
   }
 }
 

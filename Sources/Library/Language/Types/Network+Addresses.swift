@@ -20,7 +20,8 @@ extension Network {
   /// - Parameter distance: The distance in bytes from the list of messages to the transport.
   static func links(transportAt distance: Int) -> Layout.Links {
     Layout.Links(
-      keepsOrder: { ($0 + distance).load(as: Transport.self).isFIFO }, link: { loadImage($0, as: Message.self).link },
+      keepsOrder: { ($0 + distance).load(as: Transport.self).isFIFO }, 
+      link: { (Message.holdsHandles ? Images.loadPooled($0) as Message : loadImage($0)).link },
       addressOrder: { Addresses<Message>.order?.pointee }, declaresLink: { declaresLink }, messageType: Message.self)
   }
 
@@ -37,7 +38,7 @@ extension Network {
 
 /// Looks up the order of the addresses of a message type. This type is the key in the engine's table of types.
 @usableFromInline
-enum Addresses<Message> {
+enum Addresses<Message: ValueMessage> {
   /// Whether some registered type has addresses. If not, a network need not look its own type up.
   @inlinable
   static var exist: Bool { ce_known_blanks() & 4 != 0 }
@@ -59,7 +60,7 @@ enum Addresses<Message> {
   static func compare(_ left: Message, _ right: Message) -> Int {
     guard let order else { return 0 }
     if _slowPath(ce_has_link_overrides()), ce_link_override() != CE_NO_LINK_OVERRIDE { return Int(ce_link_override()) }
-    guard _isPOD(Message.self) else {
+    guard _isPOD(Message.self), !Message.holdsHandles else {
       return withImage(of: left) { left in withImage(of: right) { order.pointee.compare(left, $0) } }
     }
     return withMemory(of: left) { left in withMemory(of: right) { order.pointee.compare(left, $0) } }

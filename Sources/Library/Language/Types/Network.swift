@@ -17,11 +17,17 @@ public protocol ValueMessage {
   /// If you do not declare this property, there is one link for each pair of `from` and `to`. These are stored
   /// properties of the message, or labels in its cases. The default value only stands for that rule.
   var link: Int { get }
+
+  /// Whether the type is declared in code that the command has rewritten for flat collections.
+  @_documentation(visibility: internal) static var _isFlat: Bool { get }
 }
 
 extension ValueMessage {
   @inlinable
   public var link: Int { Layout.Links.byAddress }
+
+  @_documentation(visibility: internal) @inlinable @inline(__always)
+  public static var _isFlat: Bool { false }
 }
 
 /// A network, which holds the messages that are in flight.
@@ -36,12 +42,13 @@ extension ValueMessage {
 /// `var link: Int { 0 }` puts all messages into one queue.
 @frozen
 public struct Network<let capacity: Int, Message: ValueMessage> {
-  @usableFromInline var elements = Elements<capacity, Message>()
+  @usableFromInline var elements: Elements<capacity, Message>
   @usableFromInline let markedTransport: MarkedTransport
 
   /// Creates a network with no messages in flight.
   @inlinable
   public init(_ transport: Transport) {
+    elements = Self.noMessages()
     markedTransport = MarkedTransport(transport)
     if transport.isFIFO { Addresses<Message>.register() }
   }
@@ -74,15 +81,17 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   /// Whether this message is in flight, even if it cannot be delivered yet.
   @inlinable
   public func contains(_ message: Message) -> Bool {
-    let message = UnusedBytes.cleared(message)
+    let message = Self.cleared(message)
     if _slowPath(markedTransport.isSealed), isAmongOtherMessages(message) { return true }
-    return markedTransport.isFIFO ? elements.firstIndex(of: message) != nil : elements.has(message)
+    return markedTransport.isFIFO || Message.holdsHandles ? slot(of: message) != nil : elements.has(message)
   }
 
   /// Asks the search about the messages that a sealed network does not show.
   @inlinable
   func isAmongOtherMessages(_ message: Message) -> Bool {
-    if _isPOD(Message.self) { return withUnsafePointer(to: message) { ce_query_network(markedTransport.raw, $0) } != 0 }
+    if _isPOD(Message.self) && !Message.holdsHandles {
+      return withUnsafePointer(to: message) { ce_query_network(markedTransport.raw, $0) } != 0
+    }
     return withImage(of: message) { ce_query_network(markedTransport.raw, $0) } != 0
   }
 
@@ -104,9 +113,9 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   /// Adds a message to the network.
   @inlinable
   public mutating func send(_ message: Message) {
-    let message = UnusedBytes.cleared(message)
+    let message = Self.cleared(message)
     let full: StaticString = EvaluationError.fullNetwork
-    if Elements<capacity, Message>.canBeSplit && markedTransport.isGrowing {
+    if Elements<capacity, Message>.canBeSplit && markedTransport.isGrowing && !Message.holdsHandles {
       return elements.add(message, isSet: true, full: full)
     }
     var index: Int
@@ -114,7 +123,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
       index = elements.count
       while index > 0, compareLinks(elements[index &- 1], message) > 0 { index &-= 1 }
     } else {
-      let position = elements.position(of: message)
+      let position = self.position(of: message)
       if position.isPresent && markedTransport.isGrowing { return }
       index = position.index
     }
@@ -127,17 +136,20 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   @inlinable
   public mutating func remove(_ message: Message) {
     markedTransport.allowLooking()
-    guard let index = elements.firstIndex(of: UnusedBytes.cleared(message)) else {
+    guard let index = slot(of: Self.cleared(message)) else {
       specificationFailure("cannot remove a message that is not in the network")
     }
-    elements.remove(at: index)
+    removeMessage(at: index)
   }
 
   /// Drops every message that satisfies the predicate, for example those in the buffers of a crashed node.
   @inlinable
   public mutating func removeAll(where predicate: (Message) -> Bool) {
     markedTransport.allowLooking()
-    elements.removeAll(where: predicate)
+    guard Message.holdsHandles else { return elements.removeAll(where: predicate) }
+    let old = elements
+    elements = Self.noMessages()
+    for index in 0..<old.count where !predicate(old[index]) { elements.append(old[index], full: "") }
   }
 
   /// Whether the message at an index can be received next. On a FIFO network, only the oldest message of each link can.
@@ -146,7 +158,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   func isDeliverable(at index: Int) -> Bool {
     if index == 0 { return true }
     if markedTransport.isFIFO { return compareLinks(elements[index &- 1], elements[index]) != 0 }
-    return markedTransport.isGrowing || !elements.areSame(index &- 1, index)
+    return markedTransport.isGrowing || !areSame(index &- 1, index)
   }
 
   @inlinable

@@ -31,7 +31,7 @@ public protocol AddressedMessage: ValueMessage {
 }
 
 extension AddressedMessage {
-  static func layout<Node>(from: KeyPath<Self, Node>, to: KeyPath<Self, Node>, body: KeyPath<Self, Body>)
+  package static func layout<Node>(from: KeyPath<Self, Node>, to: KeyPath<Self, Node>, body: KeyPath<Self, Body>)
     throws(LayoutError) -> Layout
   {
     func field<T>(_ name: String, _ path: KeyPath<Self, T>) throws(LayoutError) -> Layout.Field {

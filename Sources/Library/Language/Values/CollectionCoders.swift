@@ -28,7 +28,15 @@ class CollectionCoder<Values: Collection>: ValueCoder {
       ? "is compared by its elements, and its indices restart at 0 after each step" : nil
   }
 
-  override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+  override final func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+    encode(value, cache, mayBeDraft: false)
+  }
+
+  override final func encode(fieldOfState value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+    encode(value, cache, mayBeDraft: true)
+  }
+
+  func encode(_ value: UnsafeRawPointer, _ cache: ValueCache, mayBeDraft: Bool) -> UInt64 {
     let values = value.assumingMemoryBound(to: Values.self)
     let count = values.pointee.count
     let stride = codecs[0].unsafelyUnwrapped.stride
@@ -37,28 +45,13 @@ class CollectionCoder<Values: Collection>: ValueCoder {
       let copy = memory.bindMemory(to: Values.Element.self, capacity: count)
       _ = values.pointee._copyContents(initializing: UnsafeMutableBufferPointer(start: copy, count: count))
       defer { copy.deinitialize(count: count) }
-      return encode(elements: memory, count: count, cache)
+      return encode(elements: memory, count: count, cache, mayBeDraft: mayBeDraft)
     }
   }
 
   /// Encodes `count` consecutive Swift values as one pool entry, and returns the entry's number.
-  final func encode(elements: UnsafeRawPointer, count: Int, _ cache: ValueCache) -> UInt64 {
-    let codec = codecs[0].unsafelyUnwrapped
-    let size = count * codec.stride
-    if codec.isVerbatim && !isSorted { return PooledContent(bytes: elements, size: size).number }
-
-    return withScratch(size) { copies in
-      copies.copyMemory(from: elements, byteCount: size)
-      return encode(overwriting: copies, count: count, cache)
-    }
-  }
-
-  /// Like `encode(elements:count:_:)`, for bitwise copies of the values, which it turns into their images.
-  final func encode(overwriting copies: UnsafeMutableRawPointer, count: Int, _ cache: ValueCache) -> UInt64 {
-    let codec = codecs[0].unsafelyUnwrapped
-    codec.encodeInPlace(copies, count: count, cache)
-    if isSorted { ce_sort_elements(copies, count, codec.stride) }
-    return PooledContent(bytes: copies, size: count * codec.stride).number
+  final func encode(elements: UnsafeRawPointer, count: Int, _ cache: ValueCache, mayBeDraft: Bool) -> UInt64 {
+    codecs[0].unsafelyUnwrapped.number(ofElements: elements, count: count, isSorted: isSorted, cache, mayBeDraft: mayBeDraft)
   }
 
   override func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
@@ -66,7 +59,7 @@ class CollectionCoder<Values: Collection>: ValueCoder {
     let count = content.size / codec.stride
     let elements = [Values.Element](unsafeUninitializedCapacity: count) { buffer, initialized in
       if let first = UnsafeMutableRawPointer(buffer.baseAddress) {
-        content.withBytes { codec.initialize(first, count: count, from: $0, cache) }
+        content.forEachElement(ofStride: codec.stride) { codec.initialize(first + $1 * codec.stride, from: $0, cache) }
       }
       initialized = count
     }
@@ -83,10 +76,10 @@ class CollectionCoder<Values: Collection>: ValueCoder {
 final class ArrayCoder<Element>: CollectionCoder<[Element]> {
   init() { super.init(.sequence) { elements, _ in elements } }
 
-  override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+  override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache, mayBeDraft: Bool) -> UInt64 {
     value.assumingMemoryBound(to: [Element].self).pointee.withUnsafeBufferPointer { elements in
       guard let first = elements.baseAddress else { return 0 }
-      return encode(elements: first, count: elements.count, cache)
+      return encode(elements: first, count: elements.count, cache, mayBeDraft: mayBeDraft)
     }
   }
 }
@@ -113,20 +106,21 @@ final class TableCoder<Values: Collection>: CollectionCoder<Values> {
     super.init(form, make: make)
   }
 
-  override func encode(_ table: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
-    guard isReadable, !cache.isCareful else { return super.encode(table, cache) }
+  override func encode(_ table: UnsafeRawPointer, _ cache: ValueCache, mayBeDraft: Bool) -> UInt64 {
+    guard isReadable, !cache.isCareful else { return super.encode(table, cache, mayBeDraft: mayBeDraft) }
     let storage = TableStorage(at: table.load(as: UnsafeRawPointer.self))
     let codec = codecs[0].unsafelyUnwrapped
     guard isSet, storage.count > 0, !codec.hasPooledFields,
       let known = ce_find_set(cache.plainType(codec).sets, storage.keys, storage.bitmap(isSet: true), storage.count)
-    else { return encode(storage, cache) }
+    else { return encode(storage, cache, mayBeDraft: mayBeDraft) }
 
-    if known.pointee == 0 { known.pointee = encode(storage, cache) }
+    if known.pointee == 0 { known.pointee = encode(storage, cache, mayBeDraft: false) }
     return known.pointee
   }
 
-  private func encode(_ storage: TableStorage, _ cache: ValueCache) -> UInt64 {
-    let stride = codecs[0].unsafelyUnwrapped.stride
+  private func encode(_ storage: TableStorage, _ cache: ValueCache, mayBeDraft: Bool) -> UInt64 {
+    let codec = codecs[0].unsafelyUnwrapped
+    let stride = codec.stride
     return withScratch(storage.count * stride) { copies in
       storage.forEachBucket(isSet: isSet) { bucket, position in
         let copy = copies + position &* stride
@@ -135,7 +129,7 @@ final class TableCoder<Values: Collection>: CollectionCoder<Values> {
           (copy + valueOffset).copyMemory(from: storage.values + bucket &* value.stride, byteCount: value.size)
         }
       }
-      return encode(overwriting: copies, count: storage.count, cache)
+      return codec.number(overwriting: copies, count: storage.count, isSorted: true, cache, mayBeDraft: mayBeDraft)
     }
   }
 }

@@ -1,3 +1,4 @@
+import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
@@ -59,14 +60,6 @@ package struct ImageCodec {
   var hasPooledFields: Bool { !table.pointee.sites.isEmpty }
   /// Whether the type needs no encoding or clearing, so that an array of its values can be copied as bytes.
   var isVerbatim: Bool { !hasPooledFields && unusedBytes == nil && size == stride }
-
-  /// The offsets of the arrays, sets and dictionaries that every value has.
-  var offsetsOfCollections: [Int] {
-    table.pointee.sites.filter { site in
-      let coder = site.coder.pointee.coder.takeUnretainedValue()
-      return site.slot == nil && coder.pooled.isCollection && coder.type is any StandardCollection.Type
-    }.map(\.offset)
-  }
 
   func importedField(at offset: Int) -> String? { table.pointee.importedFields.first { $0.offset == offset }?.name }
 
@@ -180,7 +173,8 @@ package struct ImageCodec {
     }
   }
 
-  private func borrow(_ image: UnsafeRawPointer, into value: UnsafeMutableRawPointer, _ cache: ValueCache) {
+  /// Decodes an image into uninitialised memory. The cache owns the references of the resulting value.
+  func borrow(_ image: UnsafeRawPointer, into value: UnsafeMutableRawPointer, _ cache: ValueCache) {
     value.copyMemory(from: image, byteCount: size)
     forEachUsedSite(in: value, isImage: false) { site in
       let field = value + site.offset
@@ -200,11 +194,6 @@ package struct ImageCodec {
     withValue(of: image, cache) { witnesses.initialize(value, withCopyOf: $0) }
   }
 
-  func initialize(_ values: UnsafeMutableRawPointer, count: Int, from images: UnsafeRawPointer, _ cache: ValueCache) {
-    guard hasPooledFields else { return values.copyMemory(from: images, byteCount: count * stride) }
-    for index in 0..<count { initialize(values + index * stride, from: images + index * stride, cache) }
-  }
-
   /// `T` must have the layout of the codec's type.
   package func load<T>(_ type: T.Type = T.self, from image: UnsafeRawPointer) -> T {
     assert(MemoryLayout<T>.size == size)
@@ -215,7 +204,7 @@ package struct ImageCodec {
 
   /// Encodes a value. Padding and unused payload bytes are copied unchanged.
   ///
-  /// - Parameter origin: An earlier version of the value, with its encoding. Unchanged fields reuse that encoding.
+  /// - Parameter origin: For a successor, the state before it, with its encoding. Unchanged fields reuse that encoding.
   func writeImage(
     of value: UnsafeRawPointer, to image: UnsafeMutableRawPointer, _ cache: ValueCache,
     origin: (value: UnsafeRawPointer, image: UnsafeRawPointer)? = nil
@@ -236,10 +225,10 @@ package struct ImageCodec {
       if let origin, site.hasNumber, site.isUsed(in: origin.value),
         Self.areSame(field, origin.value + site.offset, size: site.size)
       {
-        if cache.isCareful { _ = cache.number(of: field, site.coder) }
+        if cache.isCareful { _ = cache.number(of: field, site.coder, isInState: true) }
         number = origin.image.loadUnaligned(fromByteOffset: site.offset, as: UInt64.self)
       } else {
-        number = cache.number(of: field, site.coder)
+        number = cache.number(of: field, site.coder, isInState: origin != nil)
       }
 
       let target = copy + site.offset
@@ -271,6 +260,28 @@ package struct ImageCodec {
     }
   }
 
+  /// Encodes `count` consecutive values as one pool entry, and returns the entry's number.
+  func number(ofElements elements: UnsafeRawPointer, count: Int, isSorted: Bool, _ cache: ValueCache, mayBeDraft: Bool)
+    -> UInt64
+  {
+    if isVerbatim && !isSorted {
+      return PooledContent(elements: elements, count: count, stride: stride, mayBeDraft: mayBeDraft).number
+    }
+    return withScratch(count * stride) { copies in
+      copies.copyMemory(from: elements, byteCount: count * stride)
+      return number(overwriting: copies, count: count, isSorted: isSorted, cache, mayBeDraft: mayBeDraft)
+    }
+  }
+
+  /// The same for bitwise copies of the values, which it turns into their images.
+  func number(
+    overwriting copies: UnsafeMutableRawPointer, count: Int, isSorted: Bool, _ cache: ValueCache, mayBeDraft: Bool
+  ) -> UInt64 {
+    encodeInPlace(copies, count: count, cache)
+    if isSorted { ce_sort_elements(copies, count, stride) }
+    return PooledContent(elements: copies, count: count, stride: stride, mayBeDraft: mayBeDraft).number
+  }
+
   /// Two values have the same canonical image if and only if they have the same content.
   package func canonicalImage(of value: UnsafeRawPointer) -> [UInt8] {
     withScratch(size) { image in
@@ -285,6 +296,7 @@ package struct ImageCodec {
     _ value: UnsafeMutableRawPointer, _ cache: ValueCache,
     origin: (value: UnsafeRawPointer, image: UnsafeRawPointer)? = nil
   ) {
+    if witnesses.isTrivial { return replaceFields(of: value, in: value, cache, origin: origin) }
     withScratch(size) { image in
       writeImage(of: value, to: image, cache, origin: origin)
       witnesses.destroy(value)

@@ -73,6 +73,9 @@ extension Reflection {
     if name.hasPrefix("Swift."), let standard = type as? any StandardCollection.Type {
       return .shared(for: type, standard.makeCoder())
     }
+    if name.hasPrefix("DistCheckFlat."), let flat = type as? any FlatStorage.Type {
+      return .shared(for: type, FlatCoder(flat))
+    }
     if name == "NIOCore.ByteBuffer", let anatomy = ByteBufferCoder.Anatomy(type) {
       return .shared(for: type, ByteBufferCoder(type, anatomy))
     }
@@ -205,7 +208,7 @@ extension Layout {
     guard layout.hasPooledValues else { return layout }
 
     // Containers do not encode values without references, so they could not honour ignored or constant fields.
-    if ValueWitnesses(of: type).isTrivial {
+    if ValueWitnesses(of: type).isTrivial && !layout.holdsFlatCollections {
       throw LayoutError("\(type) has ignored or constant fields, so it cannot be used here; keep it in an Array")
     }
     return layout

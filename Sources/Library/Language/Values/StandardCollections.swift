@@ -78,7 +78,7 @@ extension Subset {
 
 /// The ascending lists of positions in `0..<count` that have one of the sizes.
 @usableFromInline
-func positionSubsets(among count: Int, sizes: [Int]) -> [[Int]] {
+package func positionSubsets(among count: Int, sizes: [Int]) -> [[Int]] {
   let limit = 1 << 20
   var total = 0
   for size in sizes {

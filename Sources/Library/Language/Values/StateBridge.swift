@@ -10,7 +10,8 @@ struct StateBridge {
 
   let codec: ImageCodec
   let usage: PoolUsage
-  private let footprints: FootprintCache?
+  /// Whether the functions are flat code. `FlatComparison` then takes the place of `RepetitionTest`.
+  private let isFlat: Bool = ce_makes_constants()
   private let cacheLimit: Int = Self.cacheLimit
 
   /// Returns nil if the state has no pooled values, and so needs no conversion.
@@ -23,47 +24,40 @@ struct StateBridge {
     } catch { throw .typeFault(type: "a type in the state", error) }
     do { codec = try result.get() } catch { throw .layout(type: "State", RefusedFields(of: type).summary ?? error) }
 
-    // An evaluation that is abandoned at a decoy would use up some of the fixed numbers.
-    footprints = FixedRandomNumbers.areOn ? nil : FootprintCache(codec)
-    usage = PoolUsage(footprints: footprints?.control) { ValueCache.current.trim(to: 0) }
+    usage = PoolUsage { ValueCache.current.trim(to: 0) }
   }
 
   // MARK: Functions that read
 
   func reading<Result>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
-    { codec.withValue(of: $0, .current, function) }
+    { [codec] image in
+      ce_reset_arena()
+      return codec.withValue(of: image, .current, function)
+    }
   }
 
   func reading<Result>(instance function: @escaping (UnsafeRawPointer, Int) -> Result)
     -> (UnsafeRawPointer, Int) -> Result
   {
-    { image, ordinal in codec.withValue(of: image, .current) { function($0, ordinal) } }
+    { [codec] image, ordinal in
+      ce_reset_arena()
+      return codec.withValue(of: image, .current) { function($0, ordinal) }
+    }
   }
 
   /// Adapts a function that affects the verdict to take encoded states, and tests on a sample that it is deterministic.
   @inline(__always)
   func judging<Result: Equatable>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
-    let test = RepetitionTest()
-    return { image in Self.tested(by: test) { codec.withValue(of: image, $0, function) } }
-  }
-
-  /// Like the generic version, but the step cache can remember the results.
-  func judging(_ predicate: @escaping (UnsafeRawPointer) -> Bool) -> (UnsafeRawPointer) -> Bool {
-    let test = RepetitionTest()
-    let part = footprints?.addPart() ?? 0
-    return { image in
-      Self.tested(by: test, remembered: { footprints?.value(ofPart: part, predicate, in: image, $0) }) {
-        codec.withValue(of: image, $0, predicate)
-      }
-    }
+    let test = makeTest()
+    return { [codec] image in Self.tested(by: test) { codec.withValue(of: image, $0, function) } }
   }
 
   @inline(__always)
   func judging<Result: Equatable>(step function: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Result)
     -> (UnsafeRawPointer, UnsafeRawPointer) -> Result
   {
-    let test = RepetitionTest()
-    return { before, after in
+    let test = makeTest()
+    return { [codec] before, after in
       Self.tested(by: test) { cache in
         codec.withValue(of: before, cache) { before in codec.withValue(of: after, cache) { function(before, $0) } }
       }
@@ -74,20 +68,24 @@ struct StateBridge {
   private func judging<Result: Equatable>(instance function: @escaping (UnsafeRawPointer, Int) -> Result)
     -> (UnsafeRawPointer, Int) -> Result
   {
-    let test = RepetitionTest()
-    return { image, ordinal in
+    let test = makeTest()
+    return { [codec] image, ordinal in
       Self.tested(by: test) { cache in codec.withValue(of: image, cache) { function($0, ordinal) } }
     }
   }
 
+  private func makeTest() -> RepetitionTest? { isFlat ? nil : RepetitionTest() }
+
   @inline(__always)
-  private static func tested<Result: Equatable>(
-    by test: RepetitionTest, remembered: (ValueCache) -> Result? = { _ in nil }, _ evaluate: (ValueCache) -> Result
-  ) -> Result {
+  private static func tested<Result: Equatable>(by test: RepetitionTest?, _ evaluate: (ValueCache) -> Result) -> Result {
     let cache = ValueCache.current
+    guard let test else {
+      ce_reset_arena()
+      return evaluate(cache)
+    }
     RepetitionTest.end(in: cache)
 
-    let result = remembered(cache) ?? evaluate(cache)
+    let result = evaluate(cache)
     let isPositive = Result.self != Bool.self || unsafeBitCast(result, to: Bool.self)
     if test.isDue(after: isPositive, cache) { test.run(after: isPositive, cache) { evaluate(cache) == result } }
     return result
@@ -174,7 +172,7 @@ struct StateBridge {
   /// Tests that the initial states are the same when they are computed again.
   func test(initialStates states: [[UInt64]], _ layout: Layout, compute: () -> [[UInt64]]) {
     // A `HiddenInputCheck` compares the initial states itself.
-    guard !ValueCache.current.isComparingCopies else { return }
+    guard !ValueCache.current.isComparingCopies, !isFlat else { return }
     // Skip the test for very many states, or if they hold closures or objects, which would differ on every run.
     guard states.count <= 1_000, !layout.pooledTypes.contains(where: { $0.type.form == .opaque }) else { return }
 
@@ -190,7 +188,7 @@ struct StateBridge {
 
   func adapted(_ action: ActionTable, comparingBy comparison: SuccessorComparison) -> ActionTable {
     var adapted = action
-    adapted.expand = comparison.ghosts.fillingBefore(tested(action.expand, comparison))
+    adapted.expand = comparison.ghosts.fillingBefore(isFlat ? flat(action.expand) : tested(action.expand, comparison))
     adapted.instanceCount = reading(action.instanceCount)
     adapted.arguments = reading(instance: action.arguments)
     adapted.isFair = action.isFair.map { judging(instance: $0) }
@@ -211,12 +209,23 @@ struct StateBridge {
   }
 
   func adapted(_ expand: @escaping ActionTable.Expand) -> ActionTable.Expand {
-    { run(expand, $0, $1, $2, $3, .current) }
+    { Self.run(expand, codec, $0, $1, $2, $3, .current) }
+  }
+
+  private func flat(_ expand: @escaping ActionTable.Expand) -> ActionTable.Expand {
+    { [codec, cacheLimit, usage = Unmanaged.passRetained(usage)] image, buffer, first, limit in
+      let cache = ValueCache.current
+      ce_reset_arena()
+      cache.trim(to: cacheLimit)
+      let room = buffer.pointee.room
+      let next = Self.run(expand, codec, image, buffer, first, limit, cache)
+      if buffer.pointee.room < room { usage._withUnsafeGuaranteedRef { $0.collect() } }
+      return next
+    }
   }
 
   private func tested(_ expand: @escaping ActionTable.Expand, _ comparison: SuccessorComparison) -> ActionTable.Expand {
     let test = RepetitionTest()
-    let part = footprints?.addPart() ?? 0
     return { image, buffer, first, limit in
       let cache = ValueCache.current
       RepetitionTest.end(in: cache)
@@ -226,8 +235,7 @@ struct StateBridge {
       let start = buffer.pointee
       let draws = ce_current_draws().unsafelyUnwrapped
       var earlierDraws = draws.pointee
-      let remembered = first == 0 && limit == .max ? footprints?.expand(part: part, expand, image, buffer, cache) : nil
-      let next = remembered ?? run(expand, image, buffer, first, limit, cache)
+      let next = Self.run(expand, codec, image, buffer, first, limit, cache)
 
       let count = start.room - buffer.pointee.room
       guard test.isDue(after: count > 0, cache) else { return next }
@@ -237,7 +245,7 @@ struct StateBridge {
       earlierDraws.record = nil
       test.run(after: count > 0, cache) {
         draws.pointee = earlierDraws
-        return comparison.agrees(with: start, count: count) { run(expand, image, $0, first, limit, cache) == next }
+        return comparison.agrees(with: start, count: count) { Self.run(expand, codec, image, $0, first, limit, cache) == next }
       }
       draws.pointee = laterDraws
       return next
@@ -245,8 +253,9 @@ struct StateBridge {
   }
 
   /// Runs an action, which writes its successors as Swift values, and then encodes those successors.
-  private func run(
-    _ expand: ActionTable.Expand, _ image: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>,
+  @inline(__always)
+  private static func run(
+    _ expand: ActionTable.Expand, _ codec: ImageCodec, _ image: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>,
     _ first: Int, _ limit: Int, _ cache: ValueCache
   ) -> Int {
     codec.withValue(of: image, cache) { state in

@@ -31,7 +31,6 @@ struct ValueCache {
     var draws: UInt64 = 0
     var runningTest: Unmanaged<RepetitionTest>?
     var acceptsConstants: Bool = false
-    var footprints: FootprintTable?
     let plainTypes: FlatList<PlainType> = FlatList()
   }
 
@@ -44,16 +43,32 @@ struct ValueCache {
   private static func makeStorage() -> UnsafeMutableRawPointer {
     let storage = UnsafeMutablePointer<Storage>.allocate(capacity: 1)
     storage.initialize(to: Storage())
-    ce_set_value_cache(storage) { address in
+    ce_set_value_cache(storage, destroyStorage)
+    return UnsafeMutableRawPointer(storage)
+  }
+
+  private static var destroyStorage: @convention(c) (UnsafeMutableRawPointer?) -> Void {
+    { address in
       let cache = ValueCache(at: address!)
+      ce_free_arena()
       cache.destroyValues()
       cache.storage.pointee.codecs.deallocate()
-      cache.storage.pointee.footprints?.deallocate()
       for type in cache.storage.pointee.plainTypes.elements { type.deallocate() }
       cache.storage.pointee.plainTypes.deallocate()
       cache.storage.deallocate()
     }
-    return UnsafeMutableRawPointer(storage)
+  }
+
+  /// Runs code whose flat collections are constants. Nothing that it allocates or decodes is ever freed.
+  static func makingConstants<Result, Failure>(_ body: () throws(Failure) -> Result) throws(Failure) -> Result {
+    let cache = current
+    let arena = ce_begin_constants()
+    _ = makeStorage()
+    defer {
+      ce_end_constants(arena)
+      ce_set_value_cache(cache.storage, destroyStorage)
+    }
+    return try body()
   }
 
   // MARK: Settings of the thread
@@ -112,16 +127,6 @@ struct ValueCache {
     } catch { evaluationFailure("a value of type \(type) cannot be stored: \(error)") }
   }
 
-  /// The thread's table for the search that has turned a control on.
-  @inline(__always)
-  func footprints(for control: FootprintControl) -> FootprintTable {
-    if let table = storage.pointee.footprints, table.search == control.search { return table }
-    storage.pointee.footprints?.deallocate()
-    let table = FootprintTable(for: control)
-    storage.pointee.footprints = table
-    return table
-  }
-
   /// The codec's type must have no pooled fields.
   func plainType(_ codec: ImageCodec) -> PlainType {
     let types = storage.pointee.plainTypes
@@ -160,13 +165,13 @@ struct ValueCache {
   @inline(never)
   private func build(_ number: UInt64, _ coder: ValueCoder.Handle, key: UInt64) -> UnsafeMutableRawPointer {
     let size = coder.pointee.witnesses.size
-    let entry = UnsafeMutableRawPointer.allocate(byteCount: Entry.valueOffset + size, alignment: 16)
+    let entry: UnsafeMutableRawPointer = ce_allocate_cached(Entry.valueOffset + (size + 15) & ~15)
     let value = entry + Entry.valueOffset
     entry.initializeMemory(as: Entry.self, to: Entry(coder: coder, number: number))
     let (contentSize, isPlaceholder) = decode(number, coder, to: value)
 
     storage.pointee.byNumber.insert(entry, hash: key)
-    if !isPlaceholder { storage.pointee.byBytes.insert(entry, hash: Self.hashOfBytes(value, coder)) }
+    if !isPlaceholder && !coder.pointee.isFlat { storage.pointee.byBytes.insert(entry, hash: Self.hashOfBytes(value, coder)) }
     storage.pointee.byteCount += 200 + size + 2 * contentSize
     return entry
   }
@@ -184,14 +189,22 @@ struct ValueCache {
   }
 
   /// Returns the number of a value's pool entry, and adds the entry if it is new.
-  func number(of value: UnsafeRawPointer, _ coder: ValueCoder.Handle) -> UInt64 {
+  ///
+  /// - Parameter isInState: Whether the value is a field of a successor, so that it may become one of the `Drafts`.
+  @inline(__always)
+  func number(of value: UnsafeRawPointer, _ coder: ValueCoder.Handle, isInState: Bool = false) -> UInt64 {
+    guard coder.pointee.isFlat else { return number(ofOrdinary: value, coder, isInState: isInState) }
+    return coder.pointee.flat.number(of: value.load(as: UInt64.self), self, mayBeDraft: isInState)
+  }
+
+  private func number(ofOrdinary value: UnsafeRawPointer, _ coder: ValueCoder.Handle, isInState: Bool) -> UInt64 {
     let known = storage.pointee.byBytes.find(Self.hashOfBytes(value, coder)) {
       $0.load(as: Entry.self).coder == coder && Self.areSame($0 + Entry.valueOffset, value, coder)
     }?.load(as: Entry.self).number
     if let known, !isCareful { return known }
 
     return coder.pointee.coder._withUnsafeGuaranteedRef { coder in
-      let number = coder.encode(value, self)
+      let number = isInState ? coder.encode(fieldOfState: value, self) : coder.encode(value, self)
       if let known, known != number {
         evaluationFailure(
           "a shared \(coder.type) has been changed in place; it must be constant, or be copied on write")
@@ -233,9 +246,10 @@ struct ValueCache {
 
   private func destroyValues() {
     storage.pointee.byNumber.forEachEntry { entry, _ in
-      entry.load(as: Entry.self).coder.pointee.witnesses.destroy(entry + Entry.valueOffset)
-      entry.deallocate()
+      let witnesses = entry.load(as: Entry.self).coder.pointee.witnesses
+      if !witnesses.isTrivial { witnesses.destroy(entry + Entry.valueOffset) }
     }
+    ce_free_cached()
     storage.pointee.byNumber.deallocate()
     storage.pointee.byBytes.deallocate()
   }

@@ -12,6 +12,9 @@ class ValueCoder {
   struct Summary {
     let coder: Unmanaged<ValueCoder>
     let witnesses: ValueWitnesses
+    /// Set by the coder of a flat collection when it is prepared.
+    var flat: FlatCodec! = nil
+    var isFlat: Bool { flat != nil }
   }
   typealias Handle = UnsafeMutablePointer<Summary>
 
@@ -46,6 +49,9 @@ class ValueCoder {
     preconditionFailure("a subclass of ValueCoder must override this method")
   }
 
+  /// Like `encode`, for a value that may become one of the `Drafts`.
+  func encode(fieldOfState value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 { encode(value, cache) }
+
   /// The memory at `value` must be zeroed.
   func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
     preconditionFailure("a subclass of ValueCoder must override this method")
@@ -74,8 +80,14 @@ class ValueCoder {
       try validate(element: layout)
       made[Int(tag)] = ImageCodec(type, layout)
     }
-    lock.withLock { _ in if codecs.isEmpty { codecs = .init(lasting: made) } }
+    lock.withLock { _ in
+      guard codecs.isEmpty else { return }
+      codecs = .init(lasting: made)
+      didPrepare()
+    }
   }
+
+  func didPrepare() {}
 
   /// Rejects element types, such as `Counter`, that must be at a fixed offset in the state.
   final func validate(element: Layout) throws(LayoutError) {

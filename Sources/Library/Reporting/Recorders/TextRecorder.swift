@@ -141,7 +141,9 @@ public final class TextRecorder: Recorder {
       [report.counts()] + Remarks(report: report, style: style).scope(context.traits)
         + report.quantityLines(style)
         + report.remarks(style), indent: 4)
-    if options.showsPlan { say(report.facts.plan.lines.map(style.dim), indent: 4) }
+    if options.showsPlan {
+      say((report.facts.plan.lines + [report.facts.rewriting?.text].compactMap(\.self)).map(style.dim), indent: 4)
+    }
     for quantity in report.quantities { showSchedules(of: quantity, context) }
 
     say(report.facts.size?.text(style) ?? [], indent: 4)

@@ -197,6 +197,8 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   @OptionGroup var verbose: VerboseFlag
 
+  @OptionGroup var rewrite: RewriteFlag
+
   @OptionGroup var full: FullFlag
 
   @OptionGroup var show: ShowOption
@@ -248,7 +250,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       .anyMessages, .reduce, .analyzeFirst, .lossy, .strategy, .spill, .checkpoint, .checkpointEvery, .continue, .shard,
       .distributed,
     ],
-    "THE ENGINE": [.optimize, .tables, .sieve, .storage, .selfCheck, .noSelfCheck, .keepLateRequests],
+    "THE ENGINE": [.optimize, .noRewrite, .tables, .sieve, .storage, .selfCheck, .noSelfCheck, .keepLateRequests],
   ]
 
   /// The options that checkpoints, shards and `refuseCombinations` refer to.
@@ -280,6 +282,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       Setting(.anyMessages, anyMessages, .search, .shared),
       Setting(.whyLarge, whyLarge, .search, .detailed), Setting(.sieve, sieve, .search),
       Setting(.keepLateRequests, keepLateRequests, .search, .shared, .saved),
+      Setting(.noRewrite, rewrite.noRewrite, .search, .saved, .free),
       Setting(.tables, tables, .search), Setting(.distributed, distributed.isSet, .search, .detailed),
       Setting(.shard, shard.value, .search), Setting(.verbose, verbose.isSet, .detailed), Setting(.list, list),
       Setting(.replay, replay), Setting(.whyNot, whyNot), Setting(.explainGuards, explainGuards),

@@ -42,6 +42,7 @@ struct CheckJob: Sendable {
   let optimization: Optimization
   /// An option that reads the compiled code or compares two builds, and therefore needs the optimised build.
   let optionNeedingOptimization: String?
+  let optionAgainstFlatBuild: String?
   /// Whether any option requires an analysis of the compiled code, or can turn a small model into a large one.
   let needsSpecializedCode: Bool
   let comparison: Comparison
@@ -99,6 +100,7 @@ struct CheckJob: Sendable {
     let shortcut: String? = demandsTables ? "--tables always" : settings[.sieve, if: command.sieve == .always]
     optimization = try command.compilation.optimization.value
     optionNeedingOptimization = readsCode ?? settings[.selfCheck] ?? shortcut
+    optionAgainstFlatBuild = command.rewrite.option ?? settings[.reduce]
     needsSpecializedCode = readsCode != nil || guardFilterUse == .always || demandsTables || command.anyMessages
     if command.selfCheck {
       comparison = .allStates

@@ -23,14 +23,14 @@ extension FileCheck {
   {
     let plan = AttemptPlan(
       hasTrial: prepared.early != nil, firstReduction: job.firstReduction,
-      networkCapacities: job.mayRepeatSearches ? runner.networkCapacities(for: values) : [])
+      networkCapacities: job.mayRepeatSearches ? runner.networkCapacities(for: values) : [], mayRepeatSearch: job.mayRepeatSearches)
     // Attempts that differ only in their reduction run the same program, and share its comparison.
     var compared: (program: URL, entry: Comparisons.Entry?)?
 
     let (report, last) = try await plan.run("\(file.path): \(model.name)") { attempt -> Attempt.Outcome<Report> in
       if attempt.build == .trial, let early = prepared.early { return await early.nextOutcome(about: model) }
 
-      let compiled = try await runner.configure(model, values + attempt.constants)
+      let compiled = try await runner.runner(for: attempt).configure(model, values + attempt.constants)
       let process: ModelSearch.Process = rankProcess.map { .rank($0) } ?? .foreground
       let search = ModelSearch(job: job, compiled: compiled, process: process, resumedFolder: folder)
       if job.comparison == .allStates { return try await runInBothBuilds(attempt, search) }
@@ -39,6 +39,7 @@ extension FileCheck {
         compared = (compiled.program, comparisons.begin(compiled))
       }
       guard let comparison = compared?.entry else { return try await search.run(attempt) }
+      if compiled.runner.runsFlatCode { return try await runFlatCode(attempt, search, during: comparison) }
       let (outcome, differs) = try await run(attempt, search, during: comparison)
       // The report already says how the builds differ.
       if differs { compared = nil }
@@ -74,6 +75,22 @@ extension FileCheck {
     guard case .differs(let difference) = comparison.outcome else { return (outcome, false) }
     report.differ(difference)
     return (.report(report), true)
+  }
+
+  /// Like `run(_:_:during:)`, but a difference only means that the next attempt needs Swift's own collections.
+  private func runFlatCode(_ attempt: Attempt, _ search: ModelSearch, during comparison: Comparisons.Entry) async throws
+    -> Attempt.Outcome<Report>
+  {
+    let outcome: Result<Attempt.Outcome<Report>, any Error>
+    do { outcome = .success(try await comparison.during { try await search.run(attempt) }) } catch {
+      outcome = .failure(error)
+    }
+    if Interrupts.count == 0 { await comparison.wait() }
+    guard case .differs(let difference) = comparison.outcome else { return try outcome.get() }
+
+    comparisons.forget(comparison)
+    if case .success(.retry(.flatCodeHasFailed, _)) = outcome { return try outcome.get() }
+    return .retry(.flatCodeHasFailed(because: difference, hasSearched: true))
   }
 
   /// Runs an attempt, and then the whole search again in the unoptimised build, with the same capacities.

@@ -48,6 +48,7 @@ struct ModelSearch: Sendable {
       try job.discardCheckpoint(in: folder)
     }
 
+    report.facts.rewriting = report.facts.rewriting ?? compiled.runner.unusedRewriting
     let reason = Attempt.Reason(report.fault)
     if let fault = report.fault { report.fault = await compiled.runner.locate(fault, in: compiled.program) }
     report.allocations = await compiled.runner.locate(report.allocations, in: compiled.program)

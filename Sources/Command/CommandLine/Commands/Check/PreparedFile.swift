@@ -28,7 +28,7 @@ struct PreparedFile {
     guard triesUnoptimized else {
       early = nil
       let willCompare =
-        !isAhead && runner.kind == .optimized && job.comparison == .firstStates && settings.isEmpty
+        !isAhead && runner.kind != .unoptimized && job.comparison == .firstStates && settings.isEmpty
         && !runner.builds.isCached(runner.firstBuild)
       work = Task {
         async let other = willCompare ? try? runner.builds.program(Build(.unoptimized), .background) : nil
@@ -59,6 +59,7 @@ struct PreparedFile {
       file, optimization: job.optimization, kind: job.optionNeedingOptimization.map { _ in .optimized },
       purpose: job.optionNeedingOptimization, faults: job.faults, shownValues: job.shownValues, start: job.start,
       acceptsGenericCode: !job.needsSpecializedCode)
+    if job.goal == .search { runner = runner.preferringFlatBuild(unless: job.optionAgainstFlatBuild) }
     guard job.optimization == .auto, !runner.builds.isCached(runner.firstBuild) else { return (runner, false) }
 
     // A lossy search, or one that spills, is meant for a large model.

@@ -28,7 +28,8 @@ struct FileSimulation {
       try await reporter.attempt(run) {
         let attempts = AttemptPlan(networkCapacities: runner.networkCapacities(for: values))
         let (report, last) = try await attempts.run("\(runner.file.path): \(run.model.name)") { attempt in
-          try await simulate(runner.configure(run.model, values + attempt.constants))
+          let compiled = try await runner.runner(for: attempt).configure(run.model, values + attempt.constants)
+          do { return try await simulate(compiled) } catch let reason as Attempt.Reason { return .retry(reason) }
         }
         show(report, of: run, replayedWith: last.settings)
       }

@@ -22,6 +22,8 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   @OptionGroup var constants: ConstantsOption
 
   @OptionGroup var compilation: CompilationOptions
+
+  @OptionGroup var rewrite: RewriteFlag
   @OptionGroup var environment: EnvironmentOptions
   @OptionGroup var start: StartOption
 
@@ -118,7 +120,8 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       let runner = try ModelRunner(
         SpecificationFile.file(at: path, with: compilation.companions, command: "simulate"),
         optimization: compilation.optimization.value, faults: environment.faults, shownValues: show.names,
-        start: start.name)
+        start: start.name
+      ).preferringFlatBuild(unless: rewrite.option)
       var options = self
       options.models.names = try await start.models(models.names, of: path, constants, compilation)
       options.walks = walks.map { shard.value?.share(of: $0) ?? $0 }

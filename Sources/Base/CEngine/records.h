@@ -1,0 +1,54 @@
+// The records of a pool, and the hash table that finds them by their numbers.
+#pragma once
+
+#include <pthread.h>
+
+#include "pool.h"
+
+typedef struct table table;
+
+struct ce_pool {
+  table *table;
+  char **chunks;
+  uint64_t numberMask;
+  // How often records have been released.
+  uint64_t releaseCount;
+  // Readers use only the fields above, so the others get their own cache line.
+  char gap[64];
+  pthread_mutex_t lock;
+  // The place of the next record.
+  uint64_t end;
+  uint64_t count;
+};
+
+extern ce_pool ce_pool_of_process;
+
+// An entry, or a piece of a long value. No state refers to such a record.
+enum { CE_PIECE_TAG = 254 };
+
+static inline const ce_content *ce_record(const ce_pool *pool, ce_place place) {
+  return (const void *)(pool->chunks[place >> CE_CHUNK_BITS] + 8 * (place & ((1 << CE_CHUNK_BITS) - 1)));
+}
+
+// The finaliser of SplitMix64. It is a bijection, so contents that differ in only one word never collide.
+// Checkpoints and replay tokens depend on the numbers, so this function must not change.
+static inline uint64_t ce_scramble(uint64_t word) {
+  word += 0x9E3779B97F4A7C15;
+  word = (word ^ word >> 30) * 0xBF58476D1CE4E5B9;
+  word = (word ^ word >> 27) * 0x94D049BB133111EB;
+  return word ^ word >> 31;
+}
+
+// Returns 0 if no record has this number. It takes no lock.
+ce_place ce_find_record(const ce_pool *pool, uint64_t number);
+
+void ce_prefetch_record(const ce_pool *pool, uint64_t number);
+
+// Adds a record, unless one with its number exists. Returns the place of either, or 0 if memory runs out.
+ce_place ce_add_record(ce_pool *pool, ce_content header, uint64_t tag, const void *stored);
+
+// Whether a record holds exactly these bytes.
+bool ce_has_bytes(const ce_pool *pool, const ce_content *content, const void *bytes, size_t size);
+
+// The calling thread's draft with this number, or NULL.
+const ce_content *ce_find_draft(uint64_t number);

@@ -1,0 +1,176 @@
+/// Rewrites a source for flat collections, and keeps every line where it is.
+///
+/// The names `Array`, `Set` and `Dictionary` need no change, because the generated source shadows them. A wrong guess
+/// either leaves a Swift collection, which still works, or causes a compile error.
+struct FlatRewriter {
+  private static let declarationKeywords: Set<String> = [
+    "case", "enum", "extension", "func", "import", "init", "let", "protocol", "struct", "subscript", "typealias", "var",
+  ]
+  /// The library asks for Swift's own arrays of these.
+  private static let listedTypes: Set<String> = ["Action", "Assume", "Formula", "Model", "Property"]
+  /// The methods that take a function of one element. A generic specification would build a key path on every call.
+  private static let methodsOnElements: Set<String> = [
+    "allSatisfy", "compactMap", "compactMapValues", "contains", "count", "filter", "first", "firstIndex", "flatMap",
+    "last", "lastIndex", "map", "mapValues", "removeAll",
+  ]
+
+  private let bytes: [UInt8]
+  private let code: SourceTokens
+  private let names: DeclaredNames
+  /// Maps each opening square bracket to the closing one.
+  private var closers: [Int: Int] = [:]
+  /// The text before, in place of and after each token that changes.
+  private var edits: [Int: (before: String, own: String?, after: String)] = [:]
+
+  init(_ source: String, _ code: SourceTokens, _ names: DeclaredNames) {
+    bytes = Array(source.utf8)
+    self.code = code
+    self.names = names
+    var openers: [Int] = []
+    for index in code.tokens.indices {
+      if code[index] == "[" { openers.append(index) }
+      if code[index] == "]", let opener = openers.popLast() { closers[opener] = index }
+    }
+  }
+
+  /// The source with only its key paths changed, which also helps a build with Swift's own collections.
+  consuming func withClosuresForKeyPaths() -> String {
+    for index in code.occurrences(of: "\\", ".") { rewriteKeyPath(at: index) }
+    return text
+  }
+
+  consuming func flat() -> String {
+    for index in code.tokens.indices {
+      if code[index] == "[" { rewriteBrackets(at: index) }
+      if ["let", "var"].contains(code[index]) && code[index - 1] == "static" { protectConstants(after: index) }
+    }
+    for index in code.outerIndices(from: 0, to: code.tokens.count) where ["let", "var"].contains(code[index]) {
+      // The size of a specification is declared with `let` too.
+      if !["<", ","].contains(code[index - 1]) { protectConstants(after: index) }
+    }
+    return withClosuresForKeyPaths()
+  }
+
+  private var text: String {
+    var text: [UInt8] = []
+    var copied = 0
+    for (index, edit) in edits.sorted(by: { $0.key < $1.key }) {
+      let token = code.tokens[index]
+      text += bytes[copied..<token.offset] + (edit.before + (edit.own ?? token.text) + edit.after).utf8
+      copied = token.offset + token.text.utf8.count
+    }
+    return String(decoding: text + bytes[copied...], as: UTF8.self)
+  }
+
+  private mutating func edit(_ index: Int, before: String = "", own: String? = nil, after: String = "") {
+    let old = edits[index] ?? ("", nil, "")
+    edits[index] = (old.before + before, own ?? old.own, after + old.after)
+  }
+
+  /// The tokens directly between a pair of square brackets.
+  private func items(from opener: Int, to closer: Int) -> [Int] {
+    Array(
+      sequence(first: opener + 1) { max($0, closers[$0] ?? code.partners[$0] ?? $0) + 1 }.prefix { $0 < closer })
+  }
+
+  /// Strings and comments are not tokens.
+  private func hasString(from first: Int, to last: Int) -> Bool {
+    bytes[code.tokens[first].offset..<code.tokens[last].offset].contains(UInt8(ascii: "\""))
+  }
+
+  // MARK: Types and literals
+
+  private mutating func rewriteBrackets(at opener: Int) {
+    guard let closer = closers[opener] else { return }
+    if endOfType(at: opener) == closer + 1, !hasString(from: opener, to: closer) {
+      if Self.listedTypes.contains(code[opener + 1]) && !names.types.contains(code[opener + 1]) { return }
+      let colon = items(from: opener, to: closer).first { code[$0] == ":" }
+      edit(opener, own: colon == nil ? "Array<" : "Dictionary<")
+      edit(closer, own: ">")
+      if let colon { edit(colon, own: ",") }
+    } else if code[opener - 1] == "=", ["let", "var", ","].contains(code[opener - 3]), code.isWord(opener - 2),
+      ![".", "as"].contains(code[closer + 1]), !hasString(from: opener - 1, to: opener)
+    {
+      giveType(toLiteral: opener, closer)
+    }
+  }
+
+  /// Without a context, a literal would have Swift's own type.
+  private mutating func giveType(toLiteral opener: Int, _ closer: Int) {
+    let items = items(from: opener, to: closer)
+    let conditions = items.count { code[$0] == "?" && bytes[code.tokens[$0].offset - 1] <= UInt8(ascii: " ") && code[$0 + 1] != "?" }
+    let isDictionary = items.count { code[$0] == ":" } > conditions
+    edit(opener, before: "(")
+    edit(closer, after: isDictionary ? " as Dictionary)" : " as Array)")
+
+    for item in items where ["[", ",", ":"].contains(code[item - 1]) {
+      guard let end = closers[item], [",", "]"].contains(code[end + 1]),
+        end > item + 1 && code[item + 1] != ":" || hasString(from: item, to: end)
+      else { continue }
+      giveType(toLiteral: item, end)
+    }
+  }
+
+  /// The index after the type that begins at a token, or nil if none does.
+  private func endOfType(at start: Int) -> Int? {
+    var end: Int?
+    switch code[start] {
+    case "[":
+      end = endOfType(at: start + 1).flatMap { code[$0] == ":" ? endOfType(at: $0 + 1) : $0 }
+      end = end.flatMap { code[$0] == "]" ? $0 + 1 : nil }
+    case "(":
+      end = endOfList(at: start + 1, closedBy: ")") { endOfType(at: code.isWord($0) && code[$0 + 1] == ":" ? $0 + 2 : $0) }
+    default: end = endOfName(at: start)
+    }
+    while let index = end, code[index] == "?" { end = index + 1 }
+    return end
+  }
+
+  private func endOfName(at start: Int) -> Int? {
+    let name = code[start]
+    guard name.first?.isUppercase == true, names.types.contains(name) || !names.values.contains(name) else { return nil }
+    guard code[start + 1] == "<" else { return code[start + 1] == "." ? endOfName(at: start + 2) : start + 1 }
+    // A generic argument can also be a size.
+    let end = endOfList(at: start + 2, closedBy: ">") { endOfType(at: $0) ?? (code.isWord($0) ? $0 + 1 : nil) }
+    return end.flatMap { code[$0] == "." ? endOfName(at: $0 + 1) : $0 }
+  }
+
+  private func endOfList(at start: Int, closedBy closer: String, endOfItem: (Int) -> Int?) -> Int? {
+    var end = endOfItem(start)
+    while let index = end, code[index] == "," { end = endOfItem(index + 1) }
+    return end.flatMap { code[$0] == closer ? $0 + 1 : nil }
+  }
+
+  // MARK: Constants
+
+  /// Puts `FlatConstant` before each initial value in a global or static declaration.
+  private mutating func protectConstants(after keyword: Int) {
+    var index = keyword + 1
+    while index < code.tokens.count, code[index] != "}",
+      !Self.declarationKeywords.contains(code[index]) || code[index - 1] == "."
+    {
+      // A number stays as it is, so that the optimiser can fold it.
+      let isNumber = code[index + 1].first?.isNumber == true && (code.startsLine(index + 2) || code[index + 2] == ",")
+      if isAssignment(index) && !isNumber { edit(index, after: " FlatConstant() <~~ ") }
+      index = max(index, closers[index] ?? code.partners[index] ?? index) + 1
+    }
+  }
+
+  private func isAssignment(_ index: Int) -> Bool {
+    let offset = code.tokens[index].offset
+    return code[index] == "=" && !"=!<>".utf8.contains(bytes[offset - 1])
+      && bytes[min(offset + 1, bytes.count - 1)] != UInt8(ascii: "=")
+  }
+
+  // MARK: Key paths
+
+  private mutating func rewriteKeyPath(at backslash: Int) {
+    let opener = code[backslash - 1] == ":" && code[backslash - 2] == "where" ? backslash - 3 : backslash - 1
+    guard code[opener] == "(", Self.methodsOnElements.contains(code[opener - 1]), !names.functions.contains(code[opener - 1]),
+      let closer = code.partners[opener],
+      (backslash + 1..<closer).allSatisfy({ code.isWord($0) || [".", "?"].contains(code[$0]) })
+    else { return }
+    edit(backslash, own: "{ $0")
+    edit(closer, before: " }")
+  }
+}

@@ -1,0 +1,37 @@
+import DistCheckKernel
+
+/// Decides from its text whether a file is compiled against flat collections, and rewrites it for that.
+struct FlatSources {
+  private let file: SpecificationFile
+  private let codes: [SourceTokens]
+  private let names: DeclaredNames
+
+  init(_ file: SpecificationFile) {
+    self.file = file
+    codes = file.sources.map { SourceTokens($0.source) }
+    names = DeclaredNames(in: codes)
+  }
+
+  /// Nil if there is nothing to gain, because the state seems to have only bounded types.
+  var rewriting: Rewriting? {
+    guard DeclaredTypes(in: file.sources.map(\.source), codes).hasCollectionInState else { return nil }
+    for (source, code) in zip(file.sources, codes) {
+      guard let (index, reason) = FlatVocabulary(source.source, code, names).obstacle else { continue }
+      let isMain = source.path == file.path
+      return .unused(because: isMain ? reason : "\(reason), in \(source.path)", line: index.map(code.line))
+    }
+    return .used
+  }
+
+  var texts: [String] { zip(file.sources, codes).map { FlatRewriter($0.source, $1, names).flat() } }
+
+  /// The declarations that give the names of Swift's collections their new meaning, and take the place of the dialect's
+  /// aliases with the same names.
+  var aliases: [(name: String, type: String)] {
+    let topLevel = Set(file.sources.flatMap { SourceOutline($0.source).types })
+    return [
+      ("Array", "FlatArray"), ("ArraySlice", "FlatSlice"), ("Set", "FlatSet"), ("Dictionary", "FlatDictionary"),
+      ("NetworkMessage", "FlatMessage"), ("Packet", "FlatPacket"),
+    ].filter { !topLevel.contains($0.0) }.map { ($0, "DistCheckFlat.\($1)") }
+  }
+}

@@ -1,0 +1,91 @@
+import DistCheckKernel
+import DistCheckReporting
+import Foundation
+
+// A flat build is one program with two modules: the user's own text, unoptimised, and the rewritten text, optimised.
+extension SpecificationCompiler {
+  /// The file is correct, but its rewritten text does not compile.
+  struct FlatFailure: Error { let rewriting: Rewriting }
+
+  private static let flatModule: String = "FlatSpecification"
+
+  /// Whether a search should use a flat build, as far as can be told without compiling. Nil if the question does not arise.
+  var rewriting: Rewriting? {
+    guard let rewriting = FlatSources(file).rewriting else { return nil }
+    guard rewriting.isUsed, let entry = cache.program(for: inputsOfFlatFailure),
+      let note = (try? String(contentsOf: entry, encoding: .utf8)).flatMap(JSON.init(parsing:))
+    else { return rewriting }
+    return Rewriting(json: note) ?? rewriting
+  }
+
+  private var inputsOfFlatFailure: String {
+    ([identity, "flat failure"] + file.sources.map(\.source)).joined(separator: "\n--\n")
+  }
+
+  /// - Parameter declarations: Those that any build of the file needs in this dialect.
+  func compileFlat(_ build: Build, declarations: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
+    let referenceWork = try cache.workFolder()
+    let main = self.main(build) + declarations
+    let reference = Task { () -> (Result<Void, any Error>, String) in
+      var unoptimized = build
+      unoptimized.kind = .reference
+      var diagnostics = ""
+      do { try await compile(unoptimized, main: main, in: referenceWork, &diagnostics) } catch {
+        return (.failure(error), diagnostics)
+      }
+      return (.success(()), diagnostics)
+    }
+
+    async let flat: Void = compileRewritten(build, in: work) {
+      try await reference.value.0.get()
+      return referenceWork.program.path
+    }
+    let (outcome, text) = await withTaskCancellationHandler(operation: { await reference.value }, onCancel: reference.cancel)
+    diagnostics = text
+    try outcome.get()
+
+    do { try await flat } catch let failure as FlatFailure {
+      // The next run goes straight to the ordinary build.
+      if !Task.isCancelled { try? store("\(failure.rewriting.json)", inputs: inputsOfFlatFailure) }
+      throw failure
+    }
+  }
+
+  /// - Parameter reference: Waits for the object file of the user's own text.
+  private func compileRewritten(_ build: Build, in work: WorkFolder, reference: () async throws -> String) async throws {
+    let sources = FlatSources(file)
+    let texts = sources.texts
+    let main =
+      GeneratedSource.flatMain(for: file, build: build) + additions(to: build)
+      + dialect.declarations(for: texts, aliases: sources.aliases)
+    let generated = try work.write(main, to: GeneratedSource.mainName)
+    let paths = try zip(file.sources, texts).map { try work.write($1, to: $0.name) }
+    let overlay = try overlayArguments(for: texts, at: paths, in: work)
+
+    let optimizer = omittedStages.contains(.inlining) ? nil : toolchain.optimizer
+    let output = optimizer == nil ? work.scratch.appending(path: "flat.o").path : work.program.path
+    let flags = build.flags(in: dialect, mayOptimize: !omittedStages.contains(.optimization))
+    // Without the implicit import, the methods that return flat arrays would not be visible in the user's files.
+    let imports = ["-Xfrontend", "-import-module", "-Xfrontend", "DistCheckFlat", "-suppress-warnings"]
+    let result = try await run(
+      toolchain.compiler,
+      flags + imports + overlay + moduleArguments(named: Self.flatModule) + [generated] + paths
+        + ["-o", output, optimizer == nil ? "-c" : "-emit-irgen"], in: work)
+    guard result.isSuccess else { throw FlatFailure(rewriting: rewriting(after: result.errors, in: paths[0])) }
+
+    let isLinked =
+      if let optimizer {
+        try await optimize(in: work, with: optimizer, isFlat: true, linking: reference)
+      } else {
+        try await link([output, reference()], in: work)
+      }
+    guard isLinked else { throw FlatFailure(rewriting: .unused(because: "the rewritten file cannot be linked")) }
+  }
+
+  private func rewriting(after errors: String, in path: String) -> Rewriting {
+    guard let (_, file, line, message) = errors.firstMatch(of: /(?m)^(.+?):(\d+):\d+: error: (.*)$/)?.output else {
+      return .unused(because: "the compiler fails on the rewritten file")
+    }
+    return .unused(because: "the rewritten file does not compile: \(message)", line: file == path ? Int(line) : nil)
+  }
+}

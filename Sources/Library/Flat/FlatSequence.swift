@@ -1,0 +1,96 @@
+import DistCheckLanguage
+
+/// A sequence whose `map`, `filter` and similar methods return a `FlatArray`.
+///
+/// These methods are more specific than the standard library's, so Swift prefers them. It still finds the others where
+/// the context needs its own `Array`.
+public protocol FlatSequence<Element>: Sequence {}
+
+extension FlatSequence {
+  @inlinable @inline(__always)
+  func kept(where isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> {
+    try FlatArray(expecting: underestimatedCount, from: self) { try isIncluded($0) ? .some($0) : nil }
+  }
+
+  @inlinable @inline(__always)
+  public func map<Result>(_ transform: (Element) throws -> Result) rethrows -> FlatArray<Result> {
+    try FlatArray(expecting: underestimatedCount, from: self) { .some(try transform($0)) }
+  }
+
+  @inlinable @inline(__always)
+  public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> { try kept(where: isIncluded) }
+
+  @inlinable @inline(__always)
+  public func compactMap<Result>(_ transform: (Element) throws -> Result?) rethrows -> FlatArray<Result> {
+    try FlatArray(expecting: underestimatedCount, from: self, transform)
+  }
+
+  @inlinable
+  public func flatMap<Part: Sequence>(_ transform: (Element) throws -> Part) rethrows -> FlatArray<Part.Element> {
+    var all = FlatArray<Part.Element>()
+    for element in self { all.append(contentsOf: try transform(element)) }
+    return all
+  }
+
+  @inlinable
+  public func sorted(by precedes: (Element, Element) throws -> Bool) rethrows -> FlatArray<Element> {
+    var sorted = FlatArray(self)
+    try sorted.sort(by: precedes)
+    return sorted
+  }
+
+  @inlinable @_disfavoredOverload
+  public func reversed() -> FlatArray<Element> {
+    var reversed = FlatArray(self)
+    reversed.reverse()
+    return reversed
+  }
+}
+
+extension FlatSequence where Element: Comparable {
+  @inlinable
+  public func sorted() -> FlatArray<Element> { sorted(by: <) }
+}
+
+// The standard library has more specific versions of these methods, which would make a call ambiguous.
+
+extension FlatSequence where Self: Collection {
+  @inlinable @inline(__always)
+  public func map<Result>(_ transform: (Element) throws -> Result) rethrows -> FlatArray<Result> {
+    try FlatArray(room: count) { results, count in
+      for element in self {
+        (results + count).initialize(to: try transform(element))
+        count &+= 1
+      }
+    }
+  }
+}
+
+extension Array: FlatSequence {
+  @inlinable
+  public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> { try kept(where: isIncluded) }
+}
+
+// Lazy sequences are missing here, because their own methods have to stay lazy.
+extension Range: FlatSequence where Bound: Strideable, Bound.Stride: SignedInteger {}
+extension ClosedRange: FlatSequence where Bound: Strideable, Bound.Stride: SignedInteger {}
+extension StrideTo: FlatSequence {}
+extension StrideThrough: FlatSequence {}
+extension EnumeratedSequence: FlatSequence {}
+extension Zip2Sequence: FlatSequence {}
+extension ReversedCollection: FlatSequence {}
+extension FlattenSequence: FlatSequence {}
+extension PrefixSequence: FlatSequence {}
+extension DropFirstSequence: FlatSequence {}
+extension Repeated: FlatSequence {}
+extension Slice: FlatSequence where Base: FlatSequence {}
+
+extension AllValues: FlatSequence {}
+extension Bag: FlatSequence {}
+extension Log: FlatSequence {}
+extension Map.EntryView: FlatSequence {}
+extension Map.ValueView: FlatSequence {}
+extension Network: FlatSequence {}
+extension Queue: FlatSequence {}
+extension Subset: FlatSequence {}
+extension ValueSet: FlatSequence {}

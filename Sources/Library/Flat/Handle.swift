@@ -1,0 +1,96 @@
+import CDistCheckEngine
+import DistCheckKernel
+
+/// The only field of a flat collection: the address of its contents, or a set as a mask.
+///
+/// It is stored as an unmanaged reference. Optionals and enums then have the same layout as with Swift's own
+/// collection, although nothing is retained.
+@frozen @usableFromInline
+struct Handle: ~BitwiseCopyable, @unchecked Sendable {
+  @usableFromInline final class Referent {}
+
+  @usableFromInline var reference: Unmanaged<Referent>
+
+  @inlinable @inline(__always)
+  init(bits: UInt64) { reference = unsafeBitCast(bits, to: Unmanaged<Referent>.self) }
+
+  @inlinable @inline(__always)
+  init(_ contents: UnsafePointer<ce_flat>) { self.init(bits: UInt64(UInt(bitPattern: contents))) }
+
+  @inlinable @inline(__always)
+  init(mask: UInt64) { self.init(bits: mask &<< UInt64(CE_MASK_SHIFT) | Self.maskFlag) }
+
+  @inlinable @inline(__always)
+  static var maskFlag: UInt64 { 1 &<< UInt64(CE_MASK_FLAG) }
+
+  @inlinable @inline(__always)
+  var bits: UInt64 { unsafeBitCast(reference, to: UInt64.self) }
+
+  @inlinable @inline(__always)
+  var isMask: Bool { bits & Self.maskFlag != 0 }
+
+  @inlinable @inline(__always)
+  var mask: UInt64 { (bits ^ Self.maskFlag) &>> UInt64(CE_MASK_SHIFT) }
+
+  @inlinable @inline(__always)
+  var contents: UnsafeMutablePointer<ce_flat> { unsafeBitCast(reference, to: UnsafeMutablePointer<ce_flat>.self) }
+}
+
+/// Maps the small values of a type to the bits of a mask. These are identities, enums without payloads and other types
+/// of one byte, and integers. The command does not rewrite a file that declares `==`, so equal values have equal bytes.
+@usableFromInline
+enum Small<Key> {
+  @inlinable @inline(__always)
+  static var isPossible: Bool { Key.self == Int.self || MemoryLayout<Key>.size == 1 && _isPOD(Key.self) }
+
+  /// Returns 0 if the key is not small.
+  @inlinable @inline(__always)
+  static func bit(of key: Key) -> UInt64 {
+    guard isPossible else { return 0 }
+    let value = Key.self == Int.self ? unsafeBitCast(key, to: UInt64.self) : UInt64(unsafeBitCast(key, to: UInt8.self))
+    return value < UInt64(CE_SMALL_LIMIT) ? 1 &<< value : 0
+  }
+
+  @inlinable @inline(__always)
+  static func key(at position: Int) -> Key {
+    if Key.self == Int.self { return unsafeBitCast(position, to: Key.self) }
+    return unsafeBitCast(UInt8(truncatingIfNeeded: position), to: Key.self)
+  }
+
+  static var size: Int? { isPossible ? MemoryLayout<Key>.size : nil }
+}
+
+/// A position in a flat set or dictionary. Any change to the collection invalidates it.
+@frozen
+public struct FlatIndex: Comparable, Hashable, Sendable {
+  @usableFromInline let owner: UInt64
+  @usableFromInline let offset: Int
+
+  @inlinable
+  init(_ offset: Int, in handle: Handle) {
+    owner = handle.bits
+    self.offset = offset
+  }
+
+  /// Swift accepts some indices that this refuses. The search then starts again with Swift's own collections.
+  @inlinable
+  func offset(in handle: Handle) -> Int {
+    require(owner == handle.bits, "Attempting to access elements using an invalid index")
+    return offset
+  }
+
+  @inlinable
+  public static func < (left: Self, right: Self) -> Bool { left.offset < right.offset }
+
+  @inlinable
+  public static func == (left: Self, right: Self) -> Bool { left.offset == right.offset }
+
+  @inlinable
+  public func hash(into hasher: inout Hasher) { hasher.combine(offset) }
+}
+
+/// The messages are those of the standard library, so that a report does not depend on the build.
+@inlinable @inline(__always)
+func require(_ condition: Bool, _ message: StaticString) {
+  if _slowPath(!condition) { specificationFailure(message) }
+}

@@ -1,0 +1,118 @@
+import CDistCheckEngine
+import DistCheckKernel
+
+extension InstanceLoop {
+  /// Builds an action whose first parameter (the owner) selects a collection, and whose second parameter is an element
+  /// of that collection. The owner is the least significant digit of the ordinal, and the element's rank by content is
+  /// the other digit.
+  ///
+  /// - Parameter describing: Turns the chosen element into the parameters that reports show.
+  @inlinable
+  static func choosing<Elements: Sequence>(
+    _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?, owners: Int,
+    _ ownerParameters: [ChosenParameter],
+    describing: (@escaping (UnsafeRawPointer, Int) -> Elements.Element?) -> [ChosenParameter] = {
+      [ChosenParameter($0)]
+    },
+    elements: @escaping (UnsafePointer<State>, _ owner: Int) -> Elements,
+    isEnabled: @escaping (UnsafePointer<State>, _ owner: Int, Elements.Element) -> Bool,
+    effect: @escaping (UnsafeMutablePointer<State>, UnsafePointer<State>, _ owner: Int, Elements.Element) -> Void
+  ) -> ActionTable {
+    let list = choiceLister(for: Elements.self)
+    let isCollection = Elements.self is any Collection.Type && !(Elements.self is any Choosable.Type)
+    func choices(_ source: UnsafeRawPointer, _ owner: Int) -> [Elements.Element] {
+      sortedByContent(list(elements(source.assumingMemoryBound(to: State.self), owner)))
+    }
+    func count(_ all: [[Elements.Element]]) -> Int { instances(owners, all.reduce(0) { max($0, $1.count) }) }
+    let chosen = describing { source, k in choices(source, k % owners).dropFirst(k / owners).first }
+
+    var table = ActionTable(
+      name, file, line, fairness, fault, choosing: ownerParameters + chosen,
+      instanceCount: { source in count((0..<owners).map { choices(source, $0) }) },
+      expand: { source, buffer, first, limit in
+        if isCollection && first == 0 && limit == .max && buffer.pointee.room > 0 {
+          return exploreAll(source, buffer, owners: owners, elements, isEnabled, effect)
+        }
+        let all = (0..<owners).map { choices(source, $0) }
+        return explore(
+          source, buffer, first, limit, count: count(all),
+          isEnabled: { s, k in
+            k / owners < all[k % owners].count && isEnabled(s, k % owners, all[k % owners][k / owners])
+          },
+          effect: { s, old, k in effect(s, old, k % owners, all[k % owners][k / owners]) })
+      })
+    table.listsChoices = true
+    return table
+  }
+
+  /// Tries all instances. Ranking a collection costs more than its guards, so it is only done if one of them is true.
+  @inlinable @inline(__always)
+  static func exploreAll<Elements: Sequence>(
+    _ source: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, owners: Int,
+    _ elements: (UnsafePointer<State>, _ owner: Int) -> Elements,
+    _ isEnabled: (UnsafePointer<State>, _ owner: Int, Elements.Element) -> Bool,
+    _ effect: (UnsafeMutablePointer<State>, UnsafePointer<State>, _ owner: Int, Elements.Element) -> Void
+  ) -> Int {
+    let state = source.assumingMemoryBound(to: State.self)
+    // Each ordinal is first a position in the owner's collection.
+    var ordinals: [Int] = []
+    var enabled: [Elements.Element] = []
+    for owner in 0..<owners {
+      let all = elements(state, owner)
+      let start = enabled.count
+      var count = 0
+      for choice in all {
+        if isEnabled(state, owner, choice) {
+          if enabled.isEmpty {
+            ordinals.reserveCapacity(8)
+            enabled.reserveCapacity(8)
+          }
+          ordinals.append(count)
+          enabled.append(choice)
+        }
+        count &+= 1
+      }
+      guard enabled.count > start else { continue }
+
+      _ = instances(owners, count)
+      if count > 1 { rankByContent(&ordinals, from: start, among: all, count: count) }
+      for index in start..<ordinals.count { ordinals[index] = ordinals[index] &* owners &+ owner }
+    }
+
+    return enabled.isEmpty
+      ? -1
+      : inAscendingOrder(ordinals) { index in
+        let ordinal = ordinals[index]
+        return explore(
+          source, buffer, ordinal, ordinal &+ 1, count: .max, isEnabled: { _, _ in true },
+          effect: { s, old, _ in effect(s, old, ordinal % owners, enabled[index]) })
+      }
+  }
+}
+
+/// Replaces positions in a collection by the ranks that `sortedByContent` gives their elements.
+@inlinable
+func rankByContent<Elements: Sequence>(_ positions: inout [Int], from start: Int, among all: Elements, count: Int) {
+  withUnsafeTemporaryAllocation(of: Elements.Element.self, capacity: count) { copies in
+    var index = 0
+    for element in all where index < count {
+      copies.initializeElement(at: index, to: element)
+      index &+= 1
+    }
+    rankByContent(&positions, from: start, among: copies.baseAddress!, count: index, Elements.Element.self)
+    copies.baseAddress!.deinitialize(count: index)
+  }
+}
+
+/// Calls the body with the index of each number, until it returns a result that is not negative.
+@usableFromInline @inline(never)
+func inAscendingOrder(_ numbers: [Int], _ body: (Int) -> Int) -> Int {
+  withUnsafeTemporaryAllocation(of: Int.self, capacity: numbers.count) { order in
+    for index in numbers.indices { order[index] = numbers[index] << 30 | index }
+    ce_sort_elements(order.baseAddress, numbers.count, MemoryLayout<Int>.size)
+    for key in order {
+      if case let result = body(key & (1 << 30 - 1)), result >= 0 { return result }
+    }
+    return -1
+  }
+}
