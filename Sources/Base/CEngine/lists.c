@@ -4,12 +4,32 @@
 
 #include "records.h"
 
-// The number that `ce_hash_bytes` gives the bytes of the entries.
+enum { PREFIX_BITS = 13 };
+
+// The number that `ce_hash_bytes` gives the bytes of the entries. Each word of that hash has to wait for the one before.
+// Most lists begin like a recent one, so each thread remembers what an entry has made of a hash.
 static uint64_t number_of(const ce_place *entries, ptrdiff_t count, ptrdiff_t stride) {
+  static _Thread_local struct {
+    uint64_t before;
+    uint64_t after;
+    ce_place entry;
+    uint32_t releaseCount;
+  } steps[1 << PREFIX_BITS];
+
+  uint32_t releaseCount = (uint32_t)ce_pool_of_process.releaseCount;
   uint64_t hash = ce_scramble(ce_scramble(0) + (uint64_t)(count * stride));
   for (ptrdiff_t index = 0; index < count; index++) {
+    __typeof__(&steps[0]) step = &steps[(hash + entries[index] * 0x9E3779B97F4A7C15) >> (64 - PREFIX_BITS)];
+    if (step->before == hash && step->entry == entries[index] && step->releaseCount == releaseCount) {
+      hash = step->after;
+      continue;
+    }
+
+    uint64_t before = hash;
     const uint64_t *words = ce_entry_bytes(entries[index]);
     for (ptrdiff_t word = 0; word < stride / 8; word++) hash = ce_scramble(hash + words[word]);
+    // No list continues after its last entry, so that step would only push others out.
+    if (index + 1 < count) *step = (__typeof__(*step)){before, hash, entries[index], releaseCount};
   }
   return ce_scramble(hash);
 }
@@ -42,7 +62,7 @@ static bool has_entries(const ce_content *content, const ce_place *entries, ptrd
 
 // MARK: Recent lists
 
-enum { RECENT_BITS = 15 };
+enum { RECENT_BITS = 14 };
 
 static _Thread_local struct {
   uint64_t releaseCount;

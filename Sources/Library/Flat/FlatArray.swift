@@ -10,10 +10,12 @@ public struct FlatArray<Element>: RandomAccessCollection, MutableCollection, Fla
   public typealias Indices = Range<Int>
   public typealias SubSequence = FlatSlice<Element>
 
-  @usableFromInline var handle: Handle
+  @usableFromInline var stored: ArrayHandle
 
   @inlinable @inline(__always)
-  init(_ handle: Handle) { self.handle = handle }
+  init(_ handle: Handle) { stored = Stored(handle) }
+
+  @inlinable @inline(__always) var handle: Handle { stored.handle }
 
   @inlinable @inline(__always) public var startIndex: Int { 0 }
   @inlinable @inline(__always) public var endIndex: Int { count }

@@ -7,17 +7,19 @@ import DistCheckLanguage
 public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~BitwiseCopyable {
   public typealias Element = (key: Key, value: Value)
 
-  @usableFromInline var entries: FlatArray<Element>
+  @usableFromInline var stored: TableHandle
+
+  @inlinable @inline(__always) var entries: FlatArray<Element> { FlatArray(stored.handle) }
 
   /// - Parameter entries: New contents, unless `smallKeys` is 0.
   @inlinable @inline(__always)
   init(distinct entries: FlatArray<Element>, smallKeys: UInt64) {
-    self.entries = entries
+    stored = Stored(entries.handle)
     if smallKeys != 0 { entries.contents.pointee.keys = smallKeys }
   }
 
   @inlinable @inline(__always)
-  public init() { entries = FlatArray() }
+  public init() { self.init(distinct: FlatArray(), smallKeys: 0) }
 
   /// A bit for each key, or 0 if some key is not small.
   @inlinable @inline(__always)
@@ -97,7 +99,9 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
   @inlinable
   mutating func add(_ value: Value, forKey key: Key) {
     let bit = Small.bit(of: key)
-    guard bit != 0, smallKeys != 0 || isEmpty else { return entries = entries.appending((key, value), key: key) }
+    guard bit != 0, smallKeys != 0 || isEmpty else {
+      return self = Self(distinct: entries.appending((key, value), key: key), smallKeys: 0)
+    }
     let position = (smallKeys & (bit &- 1)).nonzeroBitCount
     self = Self(distinct: entries.inserting((key, value), at: position), smallKeys: smallKeys | bit)
   }

@@ -5,16 +5,18 @@ import DistCheckLanguage
 /// A look-alike of `Set`. It is a mask while all its elements are small, and otherwise a list without repetitions.
 @frozen
 public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopyable {
-  @usableFromInline var handle: Handle
+  @usableFromInline var stored: TableHandle
+
+  @inlinable @inline(__always) var handle: Handle { stored.handle }
 
   @inlinable @inline(__always)
-  init(mask: UInt64) { handle = Handle(mask: mask) }
+  init(mask: UInt64) { stored = Stored(Handle(mask: mask)) }
 
   @inlinable @inline(__always)
-  init(distinct elements: FlatArray<Element>) { handle = elements.handle }
+  init(distinct elements: FlatArray<Element>) { stored = Stored(elements.handle) }
 
   @inlinable @inline(__always)
-  public init() { handle = Small<Element>.isPossible ? Handle(mask: 0) : FlatArray<Element>().handle }
+  public init() { stored = Stored(Small<Element>.isPossible ? Handle(mask: 0) : FlatArray<Element>().handle) }
 
   @inlinable
   public init(minimumCapacity: Int) { self.init() }

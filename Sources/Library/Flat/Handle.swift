@@ -2,17 +2,12 @@ import CDistCheckEngine
 import DistCheckKernel
 
 /// The only field of a flat collection: the address of its contents, or a set as a mask.
-///
-/// It is stored as an unmanaged reference. Optionals and enums then have the same layout as with Swift's own
-/// collection, although nothing is retained.
 @frozen @usableFromInline
-struct Handle: ~BitwiseCopyable, @unchecked Sendable {
-  @usableFromInline final class Referent {}
-
-  @usableFromInline var reference: Unmanaged<Referent>
+struct Handle {
+  @usableFromInline let bits: UInt64
 
   @inlinable @inline(__always)
-  init(bits: UInt64) { reference = unsafeBitCast(bits, to: Unmanaged<Referent>.self) }
+  init(bits: UInt64) { self.bits = bits }
 
   @inlinable @inline(__always)
   init(_ contents: UnsafePointer<ce_flat>) { self.init(bits: UInt64(UInt(bitPattern: contents))) }
@@ -24,17 +19,34 @@ struct Handle: ~BitwiseCopyable, @unchecked Sendable {
   static var maskFlag: UInt64 { 1 &<< UInt64(CE_MASK_FLAG) }
 
   @inlinable @inline(__always)
-  var bits: UInt64 { unsafeBitCast(reference, to: UInt64.self) }
-
-  @inlinable @inline(__always)
   var isMask: Bool { bits & Self.maskFlag != 0 }
 
   @inlinable @inline(__always)
   var mask: UInt64 { (bits ^ Self.maskFlag) &>> UInt64(CE_MASK_SHIFT) }
 
   @inlinable @inline(__always)
-  var contents: UnsafeMutablePointer<ce_flat> { unsafeBitCast(reference, to: UnsafeMutablePointer<ce_flat>.self) }
+  var contents: UnsafeMutablePointer<ce_flat> { UnsafeMutablePointer(bitPattern: UInt(bits)).unsafelyUnwrapped }
 }
+
+/// Stores a handle as a trivial type that has the same unused bit patterns as Swift's own collection. Optionals and
+/// enums then have the same layout with either, although nothing is retained.
+@frozen @usableFromInline
+struct Stored<Lookalike>: ~BitwiseCopyable, @unchecked Sendable {
+  @usableFromInline var value: Lookalike
+
+  @inlinable @inline(__always)
+  init(_ handle: Handle) { value = unsafeBitCast(handle.bits, to: Lookalike.self) }
+
+  @inlinable @inline(__always)
+  var handle: Handle { Handle(bits: unsafeBitCast(value, to: UInt64.self)) }
+}
+
+@usableFromInline final class Referent {}
+
+/// An array is a native reference, whose upper and lower bits an enum can use.
+@usableFromInline typealias ArrayHandle = Stored<Unmanaged<Referent>>
+/// A set or a dictionary has no such bits, and neither has a C function.
+@usableFromInline typealias TableHandle = Stored<@convention(c) () -> Void>
 
 /// Maps the small values of a type to the bits of a mask. These are identities, enums without payloads and other types
 /// of one byte, and integers. The command does not rewrite a file that declares `==`, so equal values have equal bytes.

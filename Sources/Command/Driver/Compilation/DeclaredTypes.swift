@@ -79,6 +79,17 @@ struct DeclaredTypes {
     } ?? false
   }
 
+  /// Whether all variables with this name are an array, a set or a dictionary.
+  func isSwiftCollection(_ name: String) -> Bool {
+    variables[name]?.allSatisfy { typing in
+      switch typing {
+      case .annotation(let words), .initializer(let words):
+        if words.first?.text == "[" { return words.dropFirst(2).first?.text != "of" }
+        return ["Array", "Dictionary", "Set"].contains(words.first?.text)
+      }
+    } ?? false
+  }
+
   func declares(_ name: String) -> Bool { declarations.contains { $0.name == name } }
 
   private func hasCollection(inType isWanted: (Declaration) -> Bool) -> Bool {

@@ -36,7 +36,7 @@ struct SpecificationCompiler: Sendable {
     var flatFailure: Rewriting?
   }
 
-  private struct Rejection: Error {
+  struct Rejection: Error {
     let error: CommandError
     let locations: Set<ErrorLocation>
   }
@@ -127,7 +127,7 @@ struct SpecificationCompiler: Sendable {
           try await dialect.declarations(for: file.sources.map(\.source)) + declarationsForBoundedNetworks(in: build)
         if build.kind == .flat {
           try await compileFlat(build, declarations: declarations, in: work, &diagnostics)
-        } else {
+        } else if try await !compileWithoutKeyPaths(build, main: main + declarations, in: work) {
           try await compile(build, main: main + declarations, in: work, &diagnostics)
         }
       }
@@ -275,11 +275,13 @@ struct SpecificationCompiler: Sendable {
   /// Examples need less than a tenth of this limit.
   var typeCheckerLimit: [String] { hasPrograms && limitsTypeChecker ? ["-solver-scope-threshold=10000"] : [] }
 
-  func compile(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
+  /// - Parameter texts: What to compile in place of the file's sources.
+  func compile(_ build: Build, main: String, texts: [String]? = nil, in work: WorkFolder, _ diagnostics: inout String) async throws {
+    let texts = texts ?? file.sources.map(\.source)
     let generated = try work.write(main, to: GeneratedSource.mainName)
     // Compile copies, so that the program matches the text in its cache key even if a file is saved during the build.
-    let sources = try file.sources.map {
-      (path: $0.path, compiled: $0.knowsItsPath ? $0.url.standardized.path : try work.write($0.source, to: $0.name))
+    let sources = try zip(file.sources, texts).map {
+      (path: $0.path, compiled: $0.knowsItsPath ? $0.url.standardized.path : try work.write($1, to: $0.name))
     }
 
     let optimizer = build.kind == .optimized && !omittedStages.contains(.inlining) ? toolchain.optimizer : nil
@@ -294,7 +296,7 @@ struct SpecificationCompiler: Sendable {
         (build.kind == .object ? ["-emit-library"] : []) + modules.linkArguments + linkArguments(sharing: library)
     }
     let limit = typeCheckerLimit.flatMap { ["-Xfrontend", $0] }
-    let overlay = try overlayArguments(for: file.sources.map(\.source), at: sources.map(\.compiled), in: work)
+    let overlay = try overlayArguments(for: texts, at: sources.map(\.compiled), in: work)
 
     let result = try await run(
       toolchain.compiler,
@@ -328,8 +330,7 @@ struct SpecificationCompiler: Sendable {
       try await CompilerTrial(toolchain).require(.warnings)
     }
 
-    let texts = Dictionary(zip(sources.map(\.compiled), file.sources.map(\.source))) { $1 }
-    let checked = ForgottenEffects.promote(in: output, sources: texts)
+    let checked = ForgottenEffects.promote(in: output, sources: Dictionary(zip(sources.map(\.compiled), texts)) { $1 })
     diagnostics = Diagnostics.filter(checked, sources: sources, generated: generated)
     if !result.isSuccess, hasPrograms || Diagnostics.mayHideCause(output), !Diagnostics.hasSyntaxError(output) {
       let errors = try await errorsOfIsolatedStatements(main: main)

@@ -17,15 +17,17 @@ struct FlatRewriter {
   private let bytes: [UInt8]
   private let code: SourceTokens
   private let names: DeclaredNames
+  private let types: DeclaredTypes
   /// Maps each opening square bracket to the closing one.
   private var closers: [Int: Int] = [:]
   /// The text before, in place of and after each token that changes.
   private var edits: [Int: (before: String, own: String?, after: String)] = [:]
 
-  init(_ source: String, _ code: SourceTokens, _ names: DeclaredNames) {
+  init(_ source: String, _ code: SourceTokens, _ names: DeclaredNames, _ types: DeclaredTypes) {
     bytes = Array(source.utf8)
     self.code = code
     self.names = names
+    self.types = types
     var openers: [Int] = []
     for index in code.tokens.indices {
       if code[index] == "[" { openers.append(index) }
@@ -165,12 +167,40 @@ struct FlatRewriter {
   // MARK: Key paths
 
   private mutating func rewriteKeyPath(at backslash: Int) {
-    let opener = code[backslash - 1] == ":" && code[backslash - 2] == "where" ? backslash - 3 : backslash - 1
-    guard code[opener] == "(", Self.methodsOnElements.contains(code[opener - 1]), !names.functions.contains(code[opener - 1]),
-      let closer = code.partners[opener],
-      (backslash + 1..<closer).allSatisfy({ code.isWord($0) || [".", "?"].contains(code[$0]) })
-    else { return }
-    edit(backslash, own: "{ $0")
-    edit(closer, before: " }")
+    let end = (backslash + 1..<code.tokens.count).first { !code.isWord($0) && ![".", "?"].contains(code[$0]) } ?? 0
+    guard [",", ")"].contains(code[end]), !hasString(from: backslash, to: end) else { return }
+
+    let label = code[backslash - 1] == ":" ? code[backslash - 2] : nil
+    let opener = backslash - (label == nil ? 1 : 3)
+    if label == "each" {
+      // A key path to one of the library's containers selects another initialiser than a closure.
+      let isToCollection =
+        types.isSwiftCollection(code[end - 1])
+        || ["indices", "keys", "values"].contains(code[end - 1]) && types.isSwiftCollection(code[end - 3])
+      guard isToCollection, let count = parametersOfAction(before: backslash - 2) else { return }
+      edit(backslash, own: "{ s\(String(repeating: ", _", count: count)) in s")
+    } else if label == nil || label == "where", code[opener] == "(", Self.methodsOnElements.contains(code[opener - 1]),
+      !names.functions.contains(code[opener - 1])
+    {
+      edit(backslash, own: "{ $0")
+    } else {
+      return
+    }
+    edit(end, before: " }")
+  }
+
+  /// The number of parameters that an `Action` declares before a label. Nil if the label belongs to another call.
+  private func parametersOfAction(before label: Int) -> Int? {
+    guard let opener = (0..<label).last(where: { code[$0] == "(" && code.partners[$0] ?? 0 > label }),
+      code[opener - 1] == "Action"
+    else { return nil }
+
+    // Each parameter follows a comma, because the name comes first. Generic arguments have commas too.
+    var depth = 0
+    return items(from: opener, to: label - 1).count { index in
+      if code[index] == "<" && code[index - 1].first?.isUppercase == true { depth += 1 }
+      if code[index] == ">" && depth > 0 { depth -= 1 }
+      return code[index] == "," && depth == 0
+    }
   }
 }

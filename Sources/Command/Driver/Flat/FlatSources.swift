@@ -5,16 +5,18 @@ struct FlatSources {
   private let file: SpecificationFile
   private let codes: [SourceTokens]
   private let names: DeclaredNames
+  private let types: DeclaredTypes
 
   init(_ file: SpecificationFile) {
     self.file = file
     codes = file.sources.map { SourceTokens($0.source) }
     names = DeclaredNames(in: codes)
+    types = DeclaredTypes(in: file.sources.map(\.source), codes)
   }
 
   /// Nil if there is nothing to gain, because the state seems to have only bounded types.
   var rewriting: Rewriting? {
-    guard DeclaredTypes(in: file.sources.map(\.source), codes).hasCollectionInState else { return nil }
+    guard types.hasCollectionInState else { return nil }
     for (source, code) in zip(file.sources, codes) {
       guard let (index, reason) = FlatVocabulary(source.source, code, names).obstacle else { continue }
       let isMain = source.path == file.path
@@ -23,7 +25,12 @@ struct FlatSources {
     return .used
   }
 
-  var texts: [String] { zip(file.sources, codes).map { FlatRewriter($0.source, $1, names).flat() } }
+  var texts: [String] { zip(file.sources, codes).map { FlatRewriter($0.source, $1, names, types).flat() } }
+
+  /// The texts for Swift's own collections, in which closures have replaced some key paths.
+  var textsWithoutKeyPaths: [String] {
+    zip(file.sources, codes).map { FlatRewriter($0.source, $1, names, types).withClosuresForKeyPaths() }
+  }
 
   /// The declarations that give the names of Swift's collections their new meaning, and take the place of the dialect's
   /// aliases with the same names.

@@ -82,6 +82,26 @@ extension SpecificationCompiler {
     guard isLinked else { throw FlatFailure(rewriting: .unused(because: "the rewritten file cannot be linked")) }
   }
 
+  /// Makes an ordinary optimised build in which closures have replaced some key paths. Swift builds a key path again on
+  /// every use if its type depends on a size.
+  ///
+  /// - Returns: False if the file has to be compiled as it is. The user never sees diagnostics about the changed text.
+  func compileWithoutKeyPaths(_ build: Build, main: String, in work: WorkFolder) async throws -> Bool {
+    guard build.kind == .optimized, !file.isForProofs, file.specifications.contains(where: { !$0.sizeNames.isEmpty }),
+      case let sources = FlatSources(file), sources.rewriting != nil, case let texts = sources.textsWithoutKeyPaths,
+      texts != file.sources.map(\.source)
+    else { return false }
+
+    // The analyses quote the user's own text, so they must not get this IR.
+    var compiler = self
+    compiler.receiveIR = { _ in }
+    var diagnostics = ""
+    do { try await compiler.compile(build, main: main, texts: texts, in: work, &diagnostics) } catch is Rejection {
+      return false
+    }
+    return diagnostics.isEmpty
+  }
+
   private func rewriting(after errors: String, in path: String) -> Rewriting {
     guard let (_, file, line, message) = errors.firstMatch(of: /(?m)^(.+?):(\d+):\d+: error: (.*)$/)?.output else {
       return .unused(because: "the compiler fails on the rewritten file")

@@ -11,10 +11,14 @@ extension Target {
   /// - Parameter searched: The target's system, without reductions.
   func hiddenInputs(in searched: TransitionSystem) -> HiddenInputs.Test {
     { scope, steps, budget in
+      let t0 = ContinuousClock.now
       let reference = referenceSystem()
       let difference = reference.flatMap { FlatComparison.difference(of: searched, to: $0, scope, steps, within: budget) }
       let system = reference ?? searched
-      var found = model.hiddenInputs(in: system, scope, steps, within: budget) { try? program.mapped(subject).model }
+      print("TIMING compare", ContinuousClock.now - t0); defer { print("TIMING all", ContinuousClock.now - t0) }
+      var found = model.hiddenInputs(
+        in: system, scope, steps, within: budget, declare: { try? program.mapped(subject).model },
+        flat: reference != nil && difference == nil ? searched : nil)
       // A hidden input explains the difference, and would be reported for Swift's own collections too.
       if let difference, found.fault == nil { flatCode?.objection = "the rewritten \(difference) has other results" }
       if reference == nil { flatCode?.objection = "the model cannot be set up again" }

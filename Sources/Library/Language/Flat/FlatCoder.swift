@@ -63,7 +63,11 @@ struct FlatCodec {
 
   @inline(__always)
   func number(of handle: UInt64, _ cache: ValueCache, mayBeDraft: Bool) -> UInt64 {
-    if handle & Self.maskFlag != 0 { return number(ofMask: (handle ^ Self.maskFlag) &>> Self.maskShift) }
+    if handle & Self.maskFlag != 0 {
+      return cache.flat.pointee.masks.value(for: handle, owner: sizeOfSmallKey.word) {
+        number(ofMask: (handle ^ Self.maskFlag) &>> Self.maskShift)
+      }
+    }
     let contents = UnsafePointer<ce_flat>(bitPattern: UInt(handle)).unsafelyUnwrapped
     let origin = UnsafeRawPointer(contents.pointee.origin)?.assumingMemoryBound(to: Decoded.self)
     if let origin, contents.pointee.origin == contents, contents.pointee.lifetime != CE_FOR_EVER {
@@ -148,28 +152,58 @@ struct FlatCodec {
 
   // MARK: Decoding
 
-  /// The result lasts until the cache is emptied.
-  func handle(for content: PooledContent, _ cache: ValueCache) -> UInt64 {
+  /// The handle for a field of a state. It lasts until the thread begins another evaluation.
+  @inline(__always)
+  func handle(forField number: UInt64, _ cache: ValueCache) -> UInt64 {
+    cache.flat.pointee.fields.value(for: number, owner: UnsafeRawPointer(element.address).word) {
+      guard let content = PooledContent(number: number) else {
+        specificationFailure("the state refers to a value that does not exist")
+      }
+      return handle(for: content, cache, isField: true)
+    }
+  }
+
+  /// Unless it is for a field, the result lasts until the cache is emptied.
+  @inline(never)
+  func handle(for content: PooledContent, _ cache: ValueCache, isField: Bool = false) -> UInt64 {
     let stride = element.stride
-    let count = content.size / stride
     let keys = mask(of: content)
     if isSet, let keys { return keys &<< Self.maskShift | Self.maskFlag }
 
     let entries = content.entries(ofStride: stride)
+    let count = entries?.count ?? content.size / stride
     let start = MemoryLayout<Decoded>.stride + (MemoryLayout<ce_place>.size * (entries?.count ?? 0) + 15) & ~15
-    let memory: UnsafeMutableRawPointer = ce_allocate_cached(start + (content.size + 15) & ~15)
+    let size = start + (content.size + 15) & ~15
+    let isConstant = ce_makes_constants()
+    let memory = (isField && !isConstant ? cache.flat.pointee.allocate(size) : nil) ?? cache.allocate(size)
+    // A large set or dictionary may get an index.
+    if isSorted && count > 16 { cache.count(32 * count) }
+
     let contents = ce_flat(
       elements: memory + start, count: count, keys: keys ?? 0, origin: memory.assumingMemoryBound(to: ce_flat.self),
-      index: nil, spare: 0, searches: 0, lifetime: UInt8(ce_makes_constants() ? CE_FOR_EVER : CE_WHILE_CACHED))
+      index: nil, spare: 0, searches: 0, lifetime: UInt8(isConstant ? CE_FOR_EVER : CE_WHILE_CACHED))
     let decoded = memory.initializeMemory(
       as: Decoded.self, to: Decoded(contents: contents, number: content.number, hasPlaces: entries != nil))
 
     content.forEachElement(ofStride: stride) { image, index in
       let position = keys.map { ($0 & (1 &<< key(at: image) &- 1)).nonzeroBitCount } ?? index
-      element.borrow(image, into: memory + (start &+ position &* stride), cache)
-      if let entries { Self.places(of: decoded)[position] = entries[index] }
+      let value = memory + (start &+ position &* stride)
+      guard let entries else { return element.borrow(image, into: value, cache) }
+
+      Self.places(of: decoded)[position] = entries[index]
+      value.copyMemory(from: element.hasPooledFields ? decodedElement(entries[index], cache) : image, byteCount: stride)
     }
     return UnsafeRawPointer(memory).word
+  }
+
+  @inline(__always)
+  private func decodedElement(_ entry: ce_place, _ cache: ValueCache) -> UnsafeRawPointer {
+    let address = cache.flat.pointee.elements.value(for: UInt64(entry), owner: UnsafeRawPointer(element.address).word) {
+      let value = cache.allocate((element.stride + 15) & ~15)
+      element.borrow(ce_entry_bytes(entry), into: value, cache)
+      return UnsafeRawPointer(value).word
+    }
+    return UnsafeRawPointer(bitPattern: UInt(address)).unsafelyUnwrapped
   }
 
   @inline(__always)

@@ -50,11 +50,13 @@ final class BehaviourDigest {
   /// A hash of the parts' names and of the size of a state. Only digests with the same outline can be compared.
   var outline: UInt64 { parts.reduce(system.layout.words.word) { mix($0, $1.name) } }
 
-  func behaviour(in state: [UInt64]) -> Behaviour {
+  /// The parts outside the focus are left out.
+  func behaviour(in state: [UInt64], focus: StateSample.Focus = .all) -> Behaviour {
     let isWithin = unlessFailing { [self] in evaluating { system.isWithinConstraint(state) } }
     var behaviour = Behaviour(isWithinConstraint: isWithin == true)
     for part in parts.indices {
-      let (hash, successors) = evaluate(part, in: state, given: behaviour)
+      let isWanted = focus == .all || focus == parts[part].action.map(StateSample.Focus.action) ?? .predicates
+      let (hash, successors) = isWanted ? evaluate(part, in: state, given: behaviour) : (0, [])
       behaviour.hashes.append(hash)
       behaviour.successors += successors
     }

@@ -77,12 +77,14 @@ final class HiddenInputCheck {
     globals = keepsConstants || !ProgramTraits.isAlone ? nil : GlobalVariables.recorded
   }
 
-  /// - Parameter tests: In this order, each test rules out a cause that would confuse the later ones.
-  func run(_ tests: [Test], on scope: HiddenInputs.Scope, _ steps: StepSample?, stepLimit: Int)
+  /// - Parameters:
+  ///   - tests: In this order, each test rules out a cause that would confuse the later ones.
+  ///   - flat: A faster version of the system, with which to find the states to test.
+  func run(_ tests: [Test], on scope: HiddenInputs.Scope, _ steps: StepSample?, stepLimit: Int, flat: TransitionSystem?)
     -> HiddenInputs
   {
     budget.run(.stateSample, fraction: 0.25) {
-      sample = StateSample(scope, of: system, steps, stepLimit: stepLimit, until: $0)
+      sample = StateSample(scope, of: flat ?? system, steps, stepLimit: stepLimit, until: $0)
     }
 
     let followers = scope.isReachable && ProgramTraits.hashSeedCount > 0 ? 1 : 0

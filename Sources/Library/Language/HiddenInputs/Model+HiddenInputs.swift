@@ -10,10 +10,11 @@ extension Model {
   ///   - system: This model's system, without reductions.
   ///   - declare: Evaluates this model's declaration again. Without it, the initialisers of constants are not tested.
   ///   - earlierUUIDs: The value of `ce_count_fixed_uuids` before the run.
+  ///   - flat: The system with flat code, if it has agreed with this one.
   package func hiddenInputs(
     in system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample? = nil,
     within budget: SideBudget = SideBudget(), stepLimit: Int? = nil, declare: (() -> Model?)? = nil,
-    earlierUUIDs: UInt64 = 0
+    earlierUUIDs: UInt64 = 0, flat: TransitionSystem? = nil
   ) -> HiddenInputs {
     let repeatsUUIDs = system.fixedInputs.contains(.fixedRandomNumbers) && ce_count_fixed_uuids() > earlierUUIDs
     let tests = tests(of: system, scope, steps)
@@ -22,7 +23,7 @@ extension Model {
       found = SystemThread.withLargeStack {
         ValueCache.current.whileComparingCopies {
           HiddenInputCheck(self, system, scope, budget, declare: declare)
-            .run(tests, on: scope, steps, stepLimit: stepLimit ?? HiddenInputCheck.stepLimit)
+            .run(tests, on: scope, steps, stepLimit: stepLimit ?? HiddenInputCheck.stepLimit, flat: flat)
         }
       }
     }

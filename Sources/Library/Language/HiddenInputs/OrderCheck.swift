@@ -8,7 +8,10 @@ final class OrderCheck {
   private typealias Difference = HiddenInputCheck.Difference
 
   /// The number of evaluations, successors and tables after which no further state is tested.
-  private static var workLimit: Int { 300_000 }
+  ///
+  /// Beside flat code, the test runs unoptimised, and the search is much shorter. A model that cannot be tested in all
+  /// its states anyway then gets less.
+  private var workLimit: Int { FlatCode.isLinked && !check.sample.isComplete ? 50_000 : 300_000 }
   /// A table of eight elements needs about 40 rounds.
   private static var maxRounds: Int { 256 }
 
@@ -51,9 +54,9 @@ final class OrderCheck {
   func run() throws(HiddenInputCheck.Difference) {
     var testedCount = 0
     try coverConstants()
-    for (index, entry) in check.sample.entries.enumerated() where work < Self.workLimit && !check.limit.isReached {
+    for (index, entry) in check.sample.entries.enumerated() where work < workLimit && !check.limit.isReached {
       try test(state: index)
-      if entry.isRare { work = min(work, Self.workLimit / 2) }
+      if entry.isRare { work = min(work, workLimit / 2) }
       testedCount += 1
     }
 
@@ -134,7 +137,7 @@ final class OrderCheck {
     repeat {
       if copiesDiffer && rounds == copies.count { _ = try addCopy() }
       let copy = copies[rounds % copies.count]
-      let (behaviour, tables) = reordering.round { copy.run { $0.behaviour(in: state) } }
+      let (behaviour, tables) = reordering.round { copy.run { $0.behaviour(in: state, focus: entry.focus) } }
       if rounds > 0 { try check.compare(expected, behaviour.hashes, of: copy.digest.parts, inState: index) }
 
       expected = behaviour.hashes
@@ -156,7 +159,8 @@ final class OrderCheck {
     guard rounds > 1 else { return }
 
     // In the search, equal tables have the same order, which may happen in none of the rounds.
-    let usual = searched?.behaviour(in: state) ?? copies[0].run { $0.behaviour(in: state) }
+    let usual =
+      searched?.behaviour(in: state, focus: entry.focus) ?? copies[0].run { $0.behaviour(in: state, focus: entry.focus) }
     try check.compare(expected, usual.hashes, of: copies[0].digest.parts, inState: index)
   }
 

@@ -7,12 +7,23 @@ struct StateSample {
     let state: [UInt64]
     /// Whether a rare step starts or ends in the state. Such states come first, and no test leaves them out.
     var isRare: Bool = false
+    /// The parts that the test of iteration orders evaluates.
+    var focus: Focus = .all
     /// Replays a path to the state. It returns nil if no path is known.
     let trace: () -> Trace?
   }
 
+  /// A large model has hundreds of rare instances, and testing every action beside each would take too long.
+  enum Focus: Hashable {
+    case all
+    case action(Int)
+    case predicates
+  }
+
   /// The number of firings that count as rare, for actions and again for instances.
   private static var maxRareFirings: Int { 256 }
+  /// The number of firings of the rarest instances around which all parts are tested.
+  private static var wholeFiringsOfInstances: Int { 12 }
 
   private(set) var entries: [Entry] = []
   /// Whether the sample has all reachable states.
@@ -41,8 +52,8 @@ struct StateSample {
       if !isComplete { merge(fired) }
     }
 
-    var seen: Set<[UInt64]> = []
-    entries.removeAll { !seen.insert($0.state).inserted }
+    var seen: [[UInt64]: Set<Focus>] = [:]
+    entries.removeAll { seen[$0.state]?.contains(.all) == true || !seen[$0.state, default: []].insert($0.focus).inserted }
   }
 
   /// Adds the states in which a run has taken its sampled steps. After a rare step, a property may begin to matter, so
@@ -53,15 +64,17 @@ struct StateSample {
     defer { scan.deallocate() }
 
     var later: [StepSample.Firing] = []
-    for firings in [contents.ofRareActions, contents.ofRareInstances].map(interleaved) {
+    for (reservoirs, isOfAction) in [(contents.ofRareActions, true), (contents.ofRareInstances, false)] {
+      let firings = interleaved(reservoirs)
       later += firings.dropFirst(Self.maxRareFirings)
-      for firing in firings.prefix(Self.maxRareFirings) {
+      for (index, firing) in firings.prefix(Self.maxRareFirings).enumerated() {
         let state = system.state(from: firing.state)
-        entries.append(Entry(state: state, isRare: true) { nil })
+        let isWhole = isOfAction || index < Self.wholeFiringsOfInstances
+        entries.append(Entry(state: state, isRare: true, focus: isWhole ? .all : .action(firing.choice.action)) { nil })
         guard !limit.isReached, system.actions.indices.contains(firing.choice.action),
           let target = unlessFailing({ scan.successor(of: state, firing.choice) })
         else { continue }
-        entries.append(Entry(state: system.canonical(target), isRare: true) { nil })
+        entries.append(Entry(state: system.canonical(target), isRare: true, focus: isWhole ? .all : .predicates) { nil })
       }
     }
     entries += interleaved([later, interleaved(contents.ofOthers)]).map {
@@ -72,7 +85,7 @@ struct StateSample {
   /// Mixes the explored states with those of a run. The latter get a path if they have been explored too.
   private mutating func merge(_ fired: [Entry]) {
     let known = Dictionary(entries.map { ($0.state, $0.trace) }) { first, _ in first }
-    let traced = fired.map { Entry(state: $0.state, isRare: $0.isRare, trace: known[$0.state] ?? $0.trace) }
+    let traced = fired.map { Entry(state: $0.state, isRare: $0.isRare, focus: $0.focus, trace: known[$0.state] ?? $0.trace) }
     entries = traced.filter(\.isRare) + interleaved([entries, traced.filter { !$0.isRare }])
   }
 

@@ -176,15 +176,37 @@ package struct ImageCodec {
   /// Decodes an image into uninitialised memory. The cache owns the references of the resulting value.
   func borrow(_ image: UnsafeRawPointer, into value: UnsafeMutableRawPointer, _ cache: ValueCache) {
     value.copyMemory(from: image, byteCount: size)
-    forEachUsedSite(in: value, isImage: false) { site in
-      let field = value + site.offset
-      let cached = cache.value(site.hasNumber ? field.load(as: UInt64.self) : 0, site.coder, at: site.offset, in: self)
-      // The constant sizes of a collection and of a string need no call.
-      switch site.size {
-      case 8: field.copyMemory(from: cached, byteCount: 8)
-      case 16: field.copyMemory(from: cached, byteCount: 16)
-      default: field.copyMemory(from: cached, byteCount: site.size)
-      }
+    forEachUsedSite(in: value, isImage: false) { decode($0, at: value + $0.offset, cache) }
+  }
+
+  @inline(__always)
+  private func decode(_ site: Site, at field: UnsafeMutableRawPointer, _ cache: ValueCache) {
+    let cached = cache.value(site.hasNumber ? field.load(as: UInt64.self) : 0, site.coder, at: site.offset, in: self)
+    // The constant sizes of a collection and of a string need no call.
+    switch site.size {
+    case 8: field.copyMemory(from: cached, byteCount: 8)
+    case 16: field.copyMemory(from: cached, byteCount: 16)
+    default: field.copyMemory(from: cached, byteCount: site.size)
+    }
+  }
+
+  /// Like `withValue`, for a state of flat code. The thread must have begun the evaluation.
+  @inline(__always)
+  func withFlatState<Result>(of image: UnsafeRawPointer, _ cache: ValueCache, _ body: (UnsafeRawPointer) -> Result)
+    -> Result
+  {
+    withScratch(size) { state in
+      borrow(flatState: image, into: state, cache)
+      return body(state)
+    }
+  }
+
+  private func borrow(flatState image: UnsafeRawPointer, into state: UnsafeMutableRawPointer, _ cache: ValueCache) {
+    state.copyMemory(from: image, byteCount: size)
+    forEachUsedSite(in: state, isImage: false) { site in
+      let field = state + site.offset
+      guard let flat = site.coder.pointee.flat else { return decode(site, at: field, cache) }
+      field.storeBytes(of: flat.handle(forField: field.load(as: UInt64.self), cache), as: UInt64.self)
     }
   }
 

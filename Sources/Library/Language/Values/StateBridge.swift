@@ -27,36 +27,43 @@ struct StateBridge {
     usage = PoolUsage { ValueCache.current.trim(to: 0) }
   }
 
+  private var flat: FlatBridge { FlatBridge(codec: codec, usage: .passRetained(usage), cacheLimit: cacheLimit) }
+
   // MARK: Functions that read
 
   func reading<Result>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
-    { [codec] image in
-      ce_reset_arena()
-      return codec.withValue(of: image, .current, function)
-    }
+    if isFlat { return flat.reading(function) }
+    return { codec.withValue(of: $0, .current, function) }
   }
 
   func reading<Result>(instance function: @escaping (UnsafeRawPointer, Int) -> Result)
     -> (UnsafeRawPointer, Int) -> Result
   {
-    { [codec] image, ordinal in
-      ce_reset_arena()
-      return codec.withValue(of: image, .current) { function($0, ordinal) }
-    }
+    if isFlat { return flat.reading(instance: function) }
+    return { image, ordinal in codec.withValue(of: image, .current) { function($0, ordinal) } }
   }
 
   /// Adapts a function that affects the verdict to take encoded states, and tests on a sample that it is deterministic.
   @inline(__always)
   func judging<Result: Equatable>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
-    let test = makeTest()
+    if isFlat { return flat.reading(function) }
+    let test = RepetitionTest()
     return { [codec] image in Self.tested(by: test) { codec.withValue(of: image, $0, function) } }
+  }
+
+  /// The same without generic code, which would cost as much as a simple predicate.
+  func judging(_ predicate: @escaping (UnsafeRawPointer) -> Bool) -> (UnsafeRawPointer) -> Bool {
+    if isFlat { return { [flat] in flat.evaluate($0, predicate) } }
+    let test = RepetitionTest()
+    return { [codec] image in Self.tested(by: test) { codec.withValue(of: image, $0, predicate) } }
   }
 
   @inline(__always)
   func judging<Result: Equatable>(step function: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Result)
     -> (UnsafeRawPointer, UnsafeRawPointer) -> Result
   {
-    let test = makeTest()
+    if isFlat { return flat.reading(step: function) }
+    let test = RepetitionTest()
     return { [codec] before, after in
       Self.tested(by: test) { cache in
         codec.withValue(of: before, cache) { before in codec.withValue(of: after, cache) { function(before, $0) } }
@@ -68,21 +75,16 @@ struct StateBridge {
   private func judging<Result: Equatable>(instance function: @escaping (UnsafeRawPointer, Int) -> Result)
     -> (UnsafeRawPointer, Int) -> Result
   {
-    let test = makeTest()
+    if isFlat { return flat.reading(instance: function) }
+    let test = RepetitionTest()
     return { [codec] image, ordinal in
       Self.tested(by: test) { cache in codec.withValue(of: image, cache) { function($0, ordinal) } }
     }
   }
 
-  private func makeTest() -> RepetitionTest? { isFlat ? nil : RepetitionTest() }
-
   @inline(__always)
-  private static func tested<Result: Equatable>(by test: RepetitionTest?, _ evaluate: (ValueCache) -> Result) -> Result {
+  private static func tested<Result: Equatable>(by test: RepetitionTest, _ evaluate: (ValueCache) -> Result) -> Result {
     let cache = ValueCache.current
-    guard let test else {
-      ce_reset_arena()
-      return evaluate(cache)
-    }
     RepetitionTest.end(in: cache)
 
     let result = evaluate(cache)
@@ -188,7 +190,7 @@ struct StateBridge {
 
   func adapted(_ action: ActionTable, comparingBy comparison: SuccessorComparison) -> ActionTable {
     var adapted = action
-    adapted.expand = comparison.ghosts.fillingBefore(isFlat ? flat(action.expand) : tested(action.expand, comparison))
+    adapted.expand = comparison.ghosts.fillingBefore(isFlat ? flat.adapted(action.expand) : tested(action.expand, comparison))
     adapted.instanceCount = reading(action.instanceCount)
     adapted.arguments = reading(instance: action.arguments)
     adapted.isFair = action.isFair.map { judging(instance: $0) }
@@ -201,27 +203,16 @@ struct StateBridge {
       adapted.actor = { image, ordinal, arguments in codec.withValue(of: image) { actor($0, ordinal, arguments) } }
     }
     if case .bytes(let parameters, let limit, let write) = action.identity {
-      adapted.identity = .bytes(parameters: parameters, limit: limit) { image, ordinal, parameter, bytes in
-        codec.withValue(of: image) { write($0, ordinal, parameter, bytes) }
+      adapted.identity = .bytes(parameters: parameters, limit: limit) { [flat, isFlat] image, ordinal, parameter, bytes in
+        if isFlat { return flat.evaluate(image) { write($0, ordinal, parameter, bytes) } }
+        return flat.codec.withValue(of: image) { write($0, ordinal, parameter, bytes) }
       }
     }
     return adapted
   }
 
   func adapted(_ expand: @escaping ActionTable.Expand) -> ActionTable.Expand {
-    { Self.run(expand, codec, $0, $1, $2, $3, .current) }
-  }
-
-  private func flat(_ expand: @escaping ActionTable.Expand) -> ActionTable.Expand {
-    { [codec, cacheLimit, usage = Unmanaged.passRetained(usage)] image, buffer, first, limit in
-      let cache = ValueCache.current
-      ce_reset_arena()
-      cache.trim(to: cacheLimit)
-      let room = buffer.pointee.room
-      let next = Self.run(expand, codec, image, buffer, first, limit, cache)
-      if buffer.pointee.room < room { usage._withUnsafeGuaranteedRef { $0.collect() } }
-      return next
-    }
+    { run(expand, $0, $1, $2, $3, .current) }
   }
 
   private func tested(_ expand: @escaping ActionTable.Expand, _ comparison: SuccessorComparison) -> ActionTable.Expand {
@@ -235,7 +226,7 @@ struct StateBridge {
       let start = buffer.pointee
       let draws = ce_current_draws().unsafelyUnwrapped
       var earlierDraws = draws.pointee
-      let next = Self.run(expand, codec, image, buffer, first, limit, cache)
+      let next = run(expand, image, buffer, first, limit, cache)
 
       let count = start.room - buffer.pointee.room
       guard test.isDue(after: count > 0, cache) else { return next }
@@ -245,29 +236,18 @@ struct StateBridge {
       earlierDraws.record = nil
       test.run(after: count > 0, cache) {
         draws.pointee = earlierDraws
-        return comparison.agrees(with: start, count: count) { Self.run(expand, codec, image, $0, first, limit, cache) == next }
+        return comparison.agrees(with: start, count: count) { run(expand, image, $0, first, limit, cache) == next }
       }
       draws.pointee = laterDraws
       return next
     }
   }
 
-  /// Runs an action, which writes its successors as Swift values, and then encodes those successors.
-  @inline(__always)
-  private static func run(
-    _ expand: ActionTable.Expand, _ codec: ImageCodec, _ image: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>,
+  private func run(
+    _ expand: ActionTable.Expand, _ image: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>,
     _ first: Int, _ limit: Int, _ cache: ValueCache
   ) -> Int {
-    codec.withValue(of: image, cache) { state in
-      // Advance the caller's buffer last, so that an evaluation error cannot leave unencoded Swift values in it.
-      var own = buffer.pointee
-      let next = expand(state, &own, first, limit)
-      for index in 0..<buffer.pointee.room - own.room {
-        codec.consume(buffer.pointee.next + index * own.stride, cache, origin: (state, image))
-      }
-      buffer.pointee = own
-      return next
-    }
+    codec.withValue(of: image, cache) { codec.run(expand, on: $0, image, buffer, first, limit, cache) }
   }
 
   // MARK: Reports
@@ -287,5 +267,23 @@ struct StateBridge {
       "identities cannot be swapped inside the field \($0.field), which holds \($0.layout.typeName); "
         + "use a struct or an enum there, or check without symmetry"
     }
+  }
+}
+
+extension ImageCodec {
+  /// Runs an action, which writes its successors as Swift values, and then encodes those successors.
+  @inline(__always)
+  func run(
+    _ expand: ActionTable.Expand, on state: UnsafeRawPointer, _ image: UnsafeRawPointer,
+    _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int, _ cache: ValueCache
+  ) -> Int {
+    // Advance the caller's buffer last, so that an evaluation error cannot leave unencoded Swift values in it.
+    var own = buffer.pointee
+    let next = expand(state, &own, first, limit)
+    for index in 0..<buffer.pointee.room - own.room {
+      consume(buffer.pointee.next + index * own.stride, cache, origin: (state, image))
+    }
+    buffer.pointee = own
+    return next
   }
 }

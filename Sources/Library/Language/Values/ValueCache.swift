@@ -31,6 +31,7 @@ struct ValueCache {
     var draws: UInt64 = 0
     var runningTest: Unmanaged<RepetitionTest>?
     var acceptsConstants: Bool = false
+    var flat: UnsafeMutablePointer<FlatCache>?
     let plainTypes: FlatList<PlainType> = FlatList()
   }
 
@@ -53,6 +54,8 @@ struct ValueCache {
       ce_free_arena()
       cache.destroyValues()
       cache.storage.pointee.codecs.deallocate()
+      cache.storage.pointee.flat?.pointee.deallocate()
+      cache.storage.pointee.flat?.deallocate()
       for type in cache.storage.pointee.plainTypes.elements { type.deallocate() }
       cache.storage.pointee.plainTypes.deallocate()
       cache.storage.deallocate()
@@ -134,6 +137,33 @@ struct ValueCache {
     types.append(PlainType(codec))
     return types.base[types.count - 1]
   }
+
+  // MARK: Flat collections
+
+  @inline(__always)
+  var flat: UnsafeMutablePointer<FlatCache> { storage.pointee.flat ?? makeFlatCache() }
+
+  @inline(never)
+  private func makeFlatCache() -> UnsafeMutablePointer<FlatCache> {
+    let made = UnsafeMutablePointer<FlatCache>.filled(with: FlatCache())
+    storage.pointee.flat = made
+    return made
+  }
+
+  /// Frees the collections of the thread's previous evaluation.
+  @inline(__always)
+  func beginFlatEvaluation() {
+    ce_reset_arena()
+    flat.pointee.makeRoom()
+  }
+
+  /// Memory that lasts until the next call of `trim`. The size must be a multiple of 16.
+  func allocate(_ size: Int) -> UnsafeMutableRawPointer {
+    count(size)
+    return ce_allocate_cached(size)
+  }
+
+  func count(_ bytes: Int) { storage.pointee.byteCount &+= bytes }
 
   // MARK: Values
 
@@ -237,7 +267,12 @@ struct ValueCache {
   /// Forgets all values if they take more than `limit` bytes. No borrowed value may be in use.
   @inline(__always)
   func trim(to limit: Int) {
-    guard storage.pointee.byteCount > limit else { return }
+    if storage.pointee.byteCount > limit || limit == 0 { removeAll() }
+  }
+
+  @inline(never)
+  private func removeAll() {
+    storage.pointee.flat?.pointee.removeAll()
     destroyValues()
     storage.pointee.byNumber = PointerTable()
     storage.pointee.byBytes = PointerTable()

@@ -26,8 +26,8 @@ class ValueCoder {
   @exclusivity(unchecked) private(set) final var codecs: UnsafeBufferPointer<ImageCodec?> = .init(start: nil, count: 0)
   /// The number of the first value that `wrap` has encoded, or 0.
   private let example: Atomic<UInt64> = Atomic(0)
-  /// The result of `mayHoldHashTables` is computed on demand, because types can be recursive.
-  private let holdsHashTables: Mutex<Bool?> = Mutex(nil)
+  /// The result of `mayHoldHashTables` is computed on demand, because types can be recursive. It is -1 until then.
+  private let holdsHashTables: Atomic<Int> = Atomic(-1)
 
   init(_ type: Any.Type, _ form: PooledType.Form) {
     self.type = type
@@ -61,10 +61,10 @@ class ValueCoder {
   var assumption: String? { nil }
 
   final var mayHoldHashTables: Bool {
-    if let known = holdsHashTables.withLock({ $0 }) { return known }
+    if case let known = holdsHashTables.load(ordering: .relaxed), known >= 0 { return known == 1 }
     let holds =
       pooled.form.mayBeHashTable || pooled.tags.compactMap(pooled.element).contains(where: \.mayHoldHashTables)
-    holdsHashTables.withLock { $0 = holds }
+    holdsHashTables.store(holds ? 1 : 0, ordering: .relaxed)
     return holds
   }
 
