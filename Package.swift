@@ -98,7 +98,7 @@ let package = Package(
         "Simulation", "StateSpace", "Symbolic", "System",
       ]), path: "Sources/Library/DistCheck"),
     .target(name: "DistCheckSwift", dependencies: ["DistCheck"], path: "Sources/Library/DistCheckSwift"),
-    .module("Library/Flat", uses: ["CEngine", "Kernel", "Language"]),
+    .module("Library/Flat", uses: ["CEngine", "Kernel", "Language", "System"]),
 
     .module("Released/Core", uses: ["Kernel", "Scenarios"]),
     .module(
@@ -174,6 +174,7 @@ let package = Package(
     .testTarget(name: "SystemTests", dependencies: ["DistCheckSystem", "TestSupport"]),
     .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
     .testTarget(name: "ValuesTests", dependencies: ["DistCheck", "DistCheckSwift", "TestSupport"]),
+    .testTarget(name: "FlatTests", dependencies: ["DistCheckFlat", "TestSupport"]),
   ],
   swiftLanguageModes: [.v6]
 )

@@ -46,3 +46,11 @@ package enum Platform {
   /// the vector instructions that a specification can use.
   package static let nativeProcessorFlags: [String] = isARM ? [] : ["-Xcc", "-march=native"]
 }
+
+/// A trivial type with the same unused bit patterns as an `Array`. With Objective-C, an array has no spare bits.
+#if os(Linux)
+  @usableFromInline package typealias TrivialArrayLookalike = Unmanaged<NativeObject>
+  @usableFromInline package final class NativeObject {}
+#else
+  @usableFromInline package typealias TrivialArrayLookalike = @convention(c) () -> Void
+#endif

@@ -162,7 +162,8 @@ struct Permuter {
     let number = source.loadUnaligned(as: UInt64.self)
     guard number != 0 else { return }
     let key = PooledImages.Key(
-      original: number, permutation: PooledImages.word(for: images, count: identityCount), type: operation.pointee.table)
+      original: number, permutation: PooledImages.word(for: images, count: identityCount), type: operation.pointee.table
+    )
     if let known = pooledImages?.image(of: key) { return target.storeBytes(of: known, as: UInt64.self) }
     guard let (content, elements) = pooledPrograms.elements(of: operation, at: source) else { return }
 

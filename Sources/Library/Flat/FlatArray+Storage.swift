@@ -24,7 +24,9 @@ extension FlatArray {
   /// Makes the arena release the references in some new elements, such as long strings.
   @inlinable @inline(__always)
   static func own(_ elements: UnsafeMutablePointer<Element>, count: Int) {
-    if !_isPOD(Element.self) { ce_own_elements(elements, count, unsafeBitCast(Element.self, to: UnsafeRawPointer.self)) }
+    if !_isPOD(Element.self) {
+      ce_own_elements(elements, count, unsafeBitCast(Element.self, to: UnsafeRawPointer.self))
+    }
   }
 
   /// Some of the elements, without a copy. The range may include spare elements that the caller has written.

@@ -60,5 +60,7 @@ extension FlatDictionary {
 
 extension FlatDictionary.Keys: Equatable {
   @inlinable
-  public static func == (left: Self, right: Self) -> Bool { left.count == right.count && left.allSatisfy(right.contains) }
+  public static func == (left: Self, right: Self) -> Bool {
+    left.count == right.count && left.allSatisfy(right.contains)
+  }
 }

@@ -189,7 +189,8 @@ extension FlatDictionary: ExpressibleByDictionaryLiteral {
   }
 
   @inlinable
-  public init(_ entries: some Sequence<(Key, Value)>, uniquingKeysWith combine: (Value, Value) throws -> Value) rethrows {
+  public init(_ entries: some Sequence<(Key, Value)>, uniquingKeysWith combine: (Value, Value) throws -> Value) rethrows
+  {
     self.init()
     try merge(entries, uniquingKeysWith: combine)
   }
@@ -214,13 +215,16 @@ extension FlatDictionary: ExpressibleByDictionaryLiteral {
 extension FlatDictionary: Equatable where Value: Equatable {
   @inlinable
   public static func == (left: Self, right: Self) -> Bool {
-    left.count == right.count && (left.entries.base == right.entries.base || left.allSatisfy { right[$0.key] == $0.value })
+    left.count == right.count
+      && (left.entries.base == right.entries.base || left.allSatisfy { right[$0.key] == $0.value })
   }
 }
 
 extension FlatDictionary: Hashable where Value: Hashable {
   @inlinable
-  public func hash(into hasher: inout Hasher) { hasher.combine(reduce(0) { $0 ^ ($1.key.hashValue &* 31 &+ $1.value.hashValue) }) }
+  public func hash(into hasher: inout Hasher) {
+    hasher.combine(reduce(0) { $0 ^ ($1.key.hashValue &* 31 &+ $1.value.hashValue) })
+  }
 }
 
 extension FlatDictionary: Sendable where Key: Sendable, Value: Sendable {}

@@ -82,5 +82,7 @@ extension ActionsBuilder {
 
 extension PropertiesBuilder {
   @_disfavoredOverload
-  public static func buildExpression(_ properties: FlatArray<Property<State>>) -> Properties<State> { Array(properties) }
+  public static func buildExpression(_ properties: FlatArray<Property<State>>) -> Properties<State> {
+    Array(properties)
+  }
 }

@@ -18,7 +18,9 @@ extension FlatSequence {
   }
 
   @inlinable @inline(__always)
-  public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> { try kept(where: isIncluded) }
+  public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> {
+    try kept(where: isIncluded)
+  }
 
   @inlinable @inline(__always)
   public func compactMap<Result>(_ transform: (Element) throws -> Result?) rethrows -> FlatArray<Result> {
@@ -68,7 +70,9 @@ extension FlatSequence where Self: Collection {
 
 extension Array: FlatSequence {
   @inlinable
-  public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> { try kept(where: isIncluded) }
+  public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> {
+    try kept(where: isIncluded)
+  }
 }
 
 // Lazy sequences are missing here, because their own methods have to stay lazy.

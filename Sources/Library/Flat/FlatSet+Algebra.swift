@@ -78,7 +78,9 @@ extension FlatSet {
   @inlinable @_disfavoredOverload
   public func subsets(ofSize sizes: some RangeExpression<Int>) -> FlatSet<Self> {
     // Trying all masks is only fast for a few elements.
-    guard isMask, count <= 10 else { return FlatSet<Self>(distinct: FlatArray(self).subsets(ofSize: sizes).map { Self($0) }) }
+    guard isMask, count <= 10 else {
+      return FlatSet<Self>(distinct: FlatArray(self).subsets(ofSize: sizes).map { Self($0) })
+    }
     let whole = handle.mask
     let all = FlatArray<Self>(room: 1 &<< count) { subsets, count in
       var mask: UInt64 = 0

@@ -1,5 +1,6 @@
 import CDistCheckEngine
 import DistCheckKernel
+import DistCheckSystem
 
 /// The only field of a flat collection: the address of its contents, or a set as a mask.
 @frozen @usableFromInline
@@ -41,11 +42,8 @@ struct Stored<Lookalike>: ~BitwiseCopyable, @unchecked Sendable {
   var handle: Handle { Handle(bits: unsafeBitCast(value, to: UInt64.self)) }
 }
 
-@usableFromInline final class Referent {}
-
-/// An array is a native reference, whose upper and lower bits an enum can use.
-@usableFromInline typealias ArrayHandle = Stored<Unmanaged<Referent>>
-/// A set or a dictionary has no such bits, and neither has a C function.
+@usableFromInline typealias ArrayHandle = Stored<TrivialArrayLookalike>
+/// A set or a dictionary has no spare bits that an enum could use, and neither has a C function.
 @usableFromInline typealias TableHandle = Stored<@convention(c) () -> Void>
 
 /// Maps the small values of a type to the bits of a mask. These are identities, enums without payloads and other types

@@ -56,7 +56,9 @@ struct AttemptPlan: Equatable, Sendable {
     while true {
       let outcome = try await body(attempt)
       guard case .retry(let reason, _) = outcome, let next = next(after: attempt, because: reason) else {
-        if case .retry(.flatCodeHasFailed(let explanation, _), _) = outcome { throw Self.failure(of: title, explanation) }
+        if case .retry(.flatCodeHasFailed(let explanation, _), _) = outcome {
+          throw Self.failure(of: title, explanation)
+        }
         guard let result = outcome.result else { throw CommandError.noReport }
         return (result, attempt)
       }

@@ -18,7 +18,8 @@ package struct CompiledLibrary: Sendable {
   /// The modules that a specification can import: `DistCheckSwift`, and those that it depends on, directly or not.
   static let moduleNames: [String] =
     [
-      "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Flat", "Formulas", "Graphs", "JSON", "Kernel",
+      "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Flat", "Formulas", "Graphs", "JSON",
+      "Kernel",
       "Language", "Logs", "Mappings", "Markov", "Messages", "Proofs", "Prover", "Reductions", "Reporting", "Runtime",
       "Saturation", "Scenarios", "Search", "Simulation", "StateSpace", "Swift", "Symbolic", "Symmetry", "System",
       "Tables",

@@ -82,11 +82,13 @@ struct DeclaredTypes {
   /// Whether all variables with this name are an array, a set or a dictionary.
   func isSwiftCollection(_ name: String) -> Bool {
     variables[name]?.allSatisfy { typing in
-      switch typing {
-      case .annotation(let words), .initializer(let words):
-        if words.first?.text == "[" { return words.dropFirst(2).first?.text != "of" }
-        return ["Array", "Dictionary", "Set"].contains(words.first?.text)
-      }
+      let words: Words =
+        switch typing {
+        case .annotation(let words): words.dropFirst()
+        case .initializer(let words): words
+        }
+      if words.first?.text == "[" { return words.dropFirst(2).first?.text != "of" }
+      return ["Array", "Dictionary", "Set"].contains(words.first?.text)
     } ?? false
   }
 

@@ -11,7 +11,10 @@ extension SpecificationCompiler {
   ///   - work: The work folder. Its program file holds the IR on entry, and the program on success.
   ///   - reference: For flat code, waits for the object file that completes the program.
   /// - Returns: Whether the program was built.
-  func optimize(in work: WorkFolder, with optimizer: URL, isFlat: Bool = false, linking reference: () async throws -> String? = { nil }) async throws -> Bool {
+  func optimize(
+    in work: WorkFolder, with optimizer: URL, isFlat: Bool = false,
+    linking reference: () async throws -> String? = { nil }
+  ) async throws -> Bool {
     guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
     if !isFlat { receiveIR(ir) }
     let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))

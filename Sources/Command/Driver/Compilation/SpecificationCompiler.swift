@@ -77,7 +77,8 @@ struct SpecificationCompiler: Sendable {
   /// The dialect of an earlier build of the file, by this command or by another one. Without such a build, it is the
   /// dialect that the source calls for.
   private var knownDialect: Dialect {
-    file.dialect.value ?? (entry(for: Build(.unoptimized)) ?? entry(for: Build(.optimized)) ?? entry(for: Build(.flat)))?.dialect
+    file.dialect.value
+      ?? (entry(for: Build(.unoptimized)) ?? entry(for: Build(.optimized)) ?? entry(for: Build(.flat)))?.dialect
       ?? DialectChoice(for: file.sources.map(\.source)).evident
   }
 
@@ -142,7 +143,8 @@ struct SpecificationCompiler: Sendable {
       if !diagnostics.isEmpty { log("warned \(program.path)") }
       return Outcome(program: .success(program), diagnostics: diagnostics, dialect: dialect)
     } catch let failure as FlatFailure {
-      return Outcome(program: .failure(CommandError(.internalError, failure.rewriting.text)), flatFailure: failure.rewriting)
+      return Outcome(
+        program: .failure(CommandError(.internalError, failure.rewriting.text)), flatFailure: failure.rewriting)
     } catch let rejection as Rejection {
       return Outcome(
         program: .failure(rejection.error), diagnostics: diagnostics, dialect: dialect, errors: rejection.locations)
@@ -276,7 +278,9 @@ struct SpecificationCompiler: Sendable {
   var typeCheckerLimit: [String] { hasPrograms && limitsTypeChecker ? ["-solver-scope-threshold=10000"] : [] }
 
   /// - Parameter texts: What to compile in place of the file's sources.
-  func compile(_ build: Build, main: String, texts: [String]? = nil, in work: WorkFolder, _ diagnostics: inout String) async throws {
+  func compile(_ build: Build, main: String, texts: [String]? = nil, in work: WorkFolder, _ diagnostics: inout String)
+    async throws
+  {
     let texts = texts ?? file.sources.map(\.source)
     let generated = try work.write(main, to: GeneratedSource.mainName)
     // Compile copies, so that the program matches the text in its cache key even if a file is saved during the build.

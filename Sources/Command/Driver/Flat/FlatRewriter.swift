@@ -100,7 +100,9 @@ struct FlatRewriter {
   /// Without a context, a literal would have Swift's own type.
   private mutating func giveType(toLiteral opener: Int, _ closer: Int) {
     let items = items(from: opener, to: closer)
-    let conditions = items.count { code[$0] == "?" && bytes[code.tokens[$0].offset - 1] <= UInt8(ascii: " ") && code[$0 + 1] != "?" }
+    let conditions = items.count {
+      code[$0] == "?" && bytes[code.tokens[$0].offset - 1] <= UInt8(ascii: " ") && code[$0 + 1] != "?"
+    }
     let isDictionary = items.count { code[$0] == ":" } > conditions
     edit(opener, before: "(")
     edit(closer, after: isDictionary ? " as Dictionary)" : " as Array)")
@@ -121,7 +123,9 @@ struct FlatRewriter {
       end = endOfType(at: start + 1).flatMap { code[$0] == ":" ? endOfType(at: $0 + 1) : $0 }
       end = end.flatMap { code[$0] == "]" ? $0 + 1 : nil }
     case "(":
-      end = endOfList(at: start + 1, closedBy: ")") { endOfType(at: code.isWord($0) && code[$0 + 1] == ":" ? $0 + 2 : $0) }
+      end = endOfList(at: start + 1, closedBy: ")") {
+        endOfType(at: code.isWord($0) && code[$0 + 1] == ":" ? $0 + 2 : $0)
+      }
     default: end = endOfName(at: start)
     }
     while let index = end, code[index] == "?" { end = index + 1 }
@@ -130,7 +134,9 @@ struct FlatRewriter {
 
   private func endOfName(at start: Int) -> Int? {
     let name = code[start]
-    guard name.first?.isUppercase == true, names.types.contains(name) || !names.values.contains(name) else { return nil }
+    guard name.first?.isUppercase == true, names.types.contains(name) || !names.values.contains(name) else {
+      return nil
+    }
     guard code[start + 1] == "<" else { return code[start + 1] == "." ? endOfName(at: start + 2) : start + 1 }
     // A generic argument can also be a size.
     let end = endOfList(at: start + 2, closedBy: ">") { endOfType(at: $0) ?? (code.isWord($0) ? $0 + 1 : nil) }

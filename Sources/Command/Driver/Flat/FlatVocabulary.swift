@@ -8,8 +8,10 @@ struct FlatVocabulary {
 
   private static let standardNames: Set<String> = [
     "Array", "ArraySlice", "BitwiseCopyable", "Bool", "CaseIterable", "Character", "ClosedRange", "Collection",
-    "Comparable", "CustomStringConvertible", "Dictionary", "Double", "Duration", "Element", "Equatable", "Error", "Hashable",
-    "Identifiable", "InlineArray", "Int", "Int8", "Int16", "Int32", "Int64", "Key", "KeyPath", "Never", "Optional", "Range",
+    "Comparable", "CustomStringConvertible", "Dictionary", "Double", "Duration", "Element", "Equatable", "Error",
+    "Hashable",
+    "Identifiable", "InlineArray", "Int", "Int8", "Int16", "Int32", "Int64", "Key", "KeyPath", "Never", "Optional",
+    "Range",
     "Result", "Self", "Sendable", "Sequence", "Set", "String", "Substring", "Type", "UInt", "UInt8", "UInt16", "UInt32",
     "UInt64", "Value", "Void", "WritableKeyPath",
   ]
@@ -18,10 +20,14 @@ struct FlatVocabulary {
   /// bounded type in the user's own version too.
   private static let libraryNames: Set<String> = [
     "Acceptors", "Action", "Actions", "ActionsBuilder", "Always", "AlwaysEventually", "AlwaysPossible", "Assume",
-    "Assumptions", "Bag", "Bounded", "Check", "Clients", "Clocks", "DataKind", "DistCheck", "DistCheckSwift", "Eventually",
-    "EventuallyAlways", "Fairness", "FaultBudget", "FaultKind", "Finite", "Formula", "Ghost", "ID", "Inductive", "Initial",
-    "InitialBuilder", "Interchangeable", "Keys", "Leaders", "LeadsTo", "Lemmas", "Links", "Log", "Map", "Model", "Models",
-    "NamedKind", "Network", "NetworkMessage", "Nodes", "On", "Packet", "Participants", "Properties", "PropertiesBuilder",
+    "Assumptions", "Bag", "Bounded", "Check", "Clients", "Clocks", "DataKind", "DistCheck", "DistCheckSwift",
+    "Eventually",
+    "EventuallyAlways", "Fairness", "FaultBudget", "FaultKind", "Finite", "Formula", "Ghost", "ID", "Inductive",
+    "Initial",
+    "InitialBuilder", "Interchangeable", "Keys", "Leaders", "LeadsTo", "Lemmas", "Links", "Log", "Map", "Model",
+    "Models",
+    "NamedKind", "Network", "NetworkMessage", "Nodes", "On", "Packet", "Participants", "Properties",
+    "PropertiesBuilder",
     "Property", "Proposers", "Queue", "Readers", "Replicas", "Returns", "Scenario", "Servers", "Show", "Sometimes",
     "Specification", "Step", "Subset", "Table", "Temporal", "Ticks", "Transport", "UnboundedNetwork", "Until", "Values",
     "ValueSet", "Variables", "VectorClock", "Volatile", "Workers", "Writers",
@@ -32,7 +38,19 @@ struct FlatVocabulary {
     "accepting", "actor", "class", "hashValue", "random", "randomElement", "shuffle", "shuffled", "unsafeBitCast",
   ]
 
-  private static let collectionNames: Set<String> = ["Array", "ArraySlice", "Collection", "Dictionary", "Sequence", "Set"]
+  private static let collectionNames: Set<String> = [
+    "Array", "ArraySlice", "Collection", "Dictionary", "Sequence", "Set",
+  ]
+
+  private static let members: Set<String> = [
+    "allSatisfy", "append", "compactMap", "compactMapValues", "contains", "count", "description", "drop", "dropFirst",
+    "dropLast", "elementsEqual", "enumerated", "filter", "first", "firstIndex", "flatMap", "forEach", "formUnion",
+    "index",
+    "indices", "insert", "intersection", "isEmpty", "joined", "keys", "last", "lastIndex", "map", "mapValues", "max",
+    "merge", "merging", "min", "partition", "popLast", "prefix", "reduce", "remove", "removeAll", "removeFirst",
+    "removeLast", "reverse", "reversed", "sort", "sorted", "split", "starts", "subsets", "subtract", "subtracting",
+    "suffix", "union", "update", "values",
+  ]
 
   private let source: String
   private let code: SourceTokens
@@ -50,8 +68,17 @@ struct FlatVocabulary {
       if let reason = reason(at: index) { return (index, reason) }
     }
     // The tokens do not include the code in string interpolations.
-    if source[...].has(".hashValue") || source[...].has("type(of:") { return (nil, "a string depends on a type or a hash") }
+    if source[...].has(".hashValue") || source[...].has("type(of:") {
+      return (nil, "a string depends on a type or a hash")
+    }
     return SourceVariables(in: source).mayShareState ? (nil, "the file may change a variable outside the state") : nil
+  }
+
+  /// A literal may remain one of Swift's collections, for which the standard member would then be chosen.
+  private func overridesMember(inExtensionAt start: Int) -> Bool {
+    guard let declaration = code.extensions.first(where: { $0.lowerBound == start }) else { return true }
+    return code.hasUnnamedMember(in: declaration)
+      || code.memberNames(in: declaration).contains(where: Self.members.contains)
   }
 
   private func reason(at index: Int) -> String? {
@@ -64,12 +91,15 @@ struct FlatVocabulary {
     case "var" where next == "rawValue": return "the file declares its own rawValue, on which == depends"
     case "func" where names.overloadsWithGenerics.contains(next): return "\(next) has a generic overload"
     case "extension" where next == "[" || Self.collectionNames.contains(next) && !names.types.contains(next):
-      return "the file extends one of Swift's collections"
-    case "as" where next == "?" || next == "!", "is" where !isMember && next != ":", "type" where next == "(" && code[index + 2] == "of":
+      return overridesMember(inExtensionAt: index) ? "the file overloads a member of Swift's collections" : nil
+    case "as" where next == "?" || next == "!", "is" where !isMember && next != ":",
+      "type" where next == "(" && code[index + 2] == "of":
       return "the file tests the type of a value"
     case "any" where !isMember && code.isWord(index + 1) && next.first?.isUppercase == true:
       return "the file uses an existential type"
-    case _ where Self.refusedWords.contains(word) && !names.values.contains(word) && next != ":" || word.hasPrefix("withUnsafe"):
+    case _
+    where Self.refusedWords.contains(word) && !names.values.contains(word) && next != ":"
+      || word.hasPrefix("withUnsafe"):
       return "the file uses \(word)"
     case _ where Self.collectionNames.contains(word) && names.types.contains(word): return "the file declares \(word)"
     case _ where word.first?.isUppercase == true && next != ":":

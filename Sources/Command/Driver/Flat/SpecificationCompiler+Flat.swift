@@ -23,7 +23,8 @@ extension SpecificationCompiler {
   }
 
   /// - Parameter declarations: Those that any build of the file needs in this dialect.
-  func compileFlat(_ build: Build, declarations: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
+  func compileFlat(_ build: Build, declarations: String, in work: WorkFolder, _ diagnostics: inout String) async throws
+  {
     let referenceWork = try cache.workFolder()
     let main = self.main(build) + declarations
     let reference = Task { () -> (Result<Void, any Error>, String) in
@@ -40,7 +41,8 @@ extension SpecificationCompiler {
       try await reference.value.0.get()
       return referenceWork.program.path
     }
-    let (outcome, text) = await withTaskCancellationHandler(operation: { await reference.value }, onCancel: reference.cancel)
+    let (outcome, text) = await withTaskCancellationHandler(
+      operation: { await reference.value }, onCancel: reference.cancel)
     diagnostics = text
     try outcome.get()
 
@@ -52,7 +54,8 @@ extension SpecificationCompiler {
   }
 
   /// - Parameter reference: Waits for the object file of the user's own text.
-  private func compileRewritten(_ build: Build, in work: WorkFolder, reference: () async throws -> String) async throws {
+  private func compileRewritten(_ build: Build, in work: WorkFolder, reference: () async throws -> String) async throws
+  {
     let sources = FlatSources(file)
     let texts = sources.texts
     let main =

@@ -19,7 +19,8 @@ package struct PooledContent {
   @inlinable @inline(__always)
   package func entries(ofStride stride: Int) -> UnsafeBufferPointer<ce_place>? {
     guard header.pointee.form == CE_LISTED, header.pointee.stride == stride else { return nil }
-    return UnsafeBufferPointer(start: ce_entries(header), count: Int(header.pointee.size / UInt32(header.pointee.stride)))
+    return UnsafeBufferPointer(
+      start: ce_entries(header), count: Int(header.pointee.size / UInt32(header.pointee.stride)))
   }
 
   /// Calls the body with the address and the index of each element. An address is only valid inside the body.

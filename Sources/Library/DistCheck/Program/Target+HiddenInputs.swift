@@ -11,11 +11,11 @@ extension Target {
   /// - Parameter searched: The target's system, without reductions.
   func hiddenInputs(in searched: TransitionSystem) -> HiddenInputs.Test {
     { scope, steps, budget in
-      let t0 = ContinuousClock.now
       let reference = referenceSystem()
-      let difference = reference.flatMap { FlatComparison.difference(of: searched, to: $0, scope, steps, within: budget) }
+      let difference = reference.flatMap {
+        FlatComparison.difference(of: searched, to: $0, scope, steps, within: budget)
+      }
       let system = reference ?? searched
-      print("TIMING compare", ContinuousClock.now - t0); defer { print("TIMING all", ContinuousClock.now - t0) }
       var found = model.hiddenInputs(
         in: system, scope, steps, within: budget, declare: { try? program.mapped(subject).model },
         flat: reference != nil && difference == nil ? searched : nil)

@@ -227,7 +227,7 @@ struct CheckTask: ModelTask {
       if probes { hasProbed = true }
       channel.show(
         progress, suggesting: isDue ? suggestions(for: checker) : nil,
-        warning: probes ? growth(within: .milliseconds(500))?.remark : nil)
+        warning: probes ? growth(within: .milliseconds(target.flatCode == nil ? 500 : 100))?.remark : nil)
     }
   }
 

@@ -160,7 +160,8 @@ final class OrderCheck {
 
     // In the search, equal tables have the same order, which may happen in none of the rounds.
     let usual =
-      searched?.behaviour(in: state, focus: entry.focus) ?? copies[0].run { $0.behaviour(in: state, focus: entry.focus) }
+      searched?.behaviour(in: state, focus: entry.focus)
+      ?? copies[0].run { $0.behaviour(in: state, focus: entry.focus) }
     try check.compare(expected, usual.hashes, of: copies[0].digest.parts, inState: index)
   }
 

@@ -53,7 +53,9 @@ struct StateSample {
     }
 
     var seen: [[UInt64]: Set<Focus>] = [:]
-    entries.removeAll { seen[$0.state]?.contains(.all) == true || !seen[$0.state, default: []].insert($0.focus).inserted }
+    entries.removeAll {
+      seen[$0.state]?.contains(.all) == true || !seen[$0.state, default: []].insert($0.focus).inserted
+    }
   }
 
   /// Adds the states in which a run has taken its sampled steps. After a rare step, a property may begin to matter, so
@@ -74,7 +76,8 @@ struct StateSample {
         guard !limit.isReached, system.actions.indices.contains(firing.choice.action),
           let target = unlessFailing({ scan.successor(of: state, firing.choice) })
         else { continue }
-        entries.append(Entry(state: system.canonical(target), isRare: true, focus: isWhole ? .all : .predicates) { nil })
+        entries.append(
+          Entry(state: system.canonical(target), isRare: true, focus: isWhole ? .all : .predicates) { nil })
       }
     }
     entries += interleaved([later, interleaved(contents.ofOthers)]).map {
@@ -85,7 +88,9 @@ struct StateSample {
   /// Mixes the explored states with those of a run. The latter get a path if they have been explored too.
   private mutating func merge(_ fired: [Entry]) {
     let known = Dictionary(entries.map { ($0.state, $0.trace) }) { first, _ in first }
-    let traced = fired.map { Entry(state: $0.state, isRare: $0.isRare, focus: $0.focus, trace: known[$0.state] ?? $0.trace) }
+    let traced = fired.map {
+      Entry(state: $0.state, isRare: $0.isRare, focus: $0.focus, trace: known[$0.state] ?? $0.trace)
+    }
     entries = traced.filter(\.isRare) + interleaved([entries, traced.filter { !$0.isRare }])
   }
 

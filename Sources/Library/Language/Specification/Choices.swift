@@ -82,7 +82,9 @@ func rankByContent(
   let cache = ValueCache.current
   withKeys(of: elements, count: count, cache.codec(of: type), cache) { keys, keySize in
     func precedes(_ left: Int, _ right: Int) -> Bool {
-      func word(of key: Int, at offset: Int) -> UInt64 { keys.load(fromByteOffset: key &* keySize &+ offset, as: UInt64.self) }
+      func word(of key: Int, at offset: Int) -> UInt64 {
+        keys.load(fromByteOffset: key &* keySize &+ offset, as: UInt64.self)
+      }
       var offset = keySize &- 8
       while offset > 0 && word(of: left, at: offset) == word(of: right, at: offset) { offset &-= 8 }
       return word(of: left, at: offset) < word(of: right, at: offset)

@@ -20,7 +20,7 @@ extension Network {
   /// - Parameter distance: The distance in bytes from the list of messages to the transport.
   static func links(transportAt distance: Int) -> Layout.Links {
     Layout.Links(
-      keepsOrder: { ($0 + distance).load(as: Transport.self).isFIFO }, 
+      keepsOrder: { ($0 + distance).load(as: Transport.self).isFIFO },
       link: { (Message.holdsHandles ? Images.loadPooled($0) as Message : loadImage($0)).link },
       addressOrder: { Addresses<Message>.order?.pointee }, declaresLink: { declaresLink }, messageType: Message.self)
   }

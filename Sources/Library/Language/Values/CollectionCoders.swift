@@ -51,7 +51,8 @@ class CollectionCoder<Values: Collection>: ValueCoder {
 
   /// Encodes `count` consecutive Swift values as one pool entry, and returns the entry's number.
   final func encode(elements: UnsafeRawPointer, count: Int, _ cache: ValueCache, mayBeDraft: Bool) -> UInt64 {
-    codecs[0].unsafelyUnwrapped.number(ofElements: elements, count: count, isSorted: isSorted, cache, mayBeDraft: mayBeDraft)
+    codecs[0].unsafelyUnwrapped.number(
+      ofElements: elements, count: count, isSorted: isSorted, cache, mayBeDraft: mayBeDraft)
   }
 
   override func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {

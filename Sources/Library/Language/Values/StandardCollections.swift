@@ -19,7 +19,15 @@ extension Set {
   /// The subsets whose size is in a range. For example, `votes.subsets(ofSize: quorum...)` has every quorum.
   @inlinable @_disfavoredOverload
   public func subsets(ofSize sizes: some RangeExpression<Int>) -> Set<Set<Element>> {
-    Set<Set<Element>>(Array(self).subsets(ofSize: sizes).lazy.map { Set($0) })
+    // Trying all choices is only fast for a few elements.
+    guard count <= 10 else { return Set<Set<Element>>(Array(self).subsets(ofSize: sizes).lazy.map { Set($0) }) }
+    var subsets = Set<Set<Element>>(minimumCapacity: 1 << count)
+    for choice in 0..<1 << count where sizes.contains(choice.nonzeroBitCount) {
+      var subset = Set(minimumCapacity: choice.nonzeroBitCount)
+      for (position, element) in enumerated() where choice >> position & 1 == 1 { subset.insert(element) }
+      subsets.insert(subset)
+    }
+    return subsets
   }
 }
 

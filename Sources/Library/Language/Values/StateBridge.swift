@@ -190,7 +190,8 @@ struct StateBridge {
 
   func adapted(_ action: ActionTable, comparingBy comparison: SuccessorComparison) -> ActionTable {
     var adapted = action
-    adapted.expand = comparison.ghosts.fillingBefore(isFlat ? flat.adapted(action.expand) : tested(action.expand, comparison))
+    adapted.expand = comparison.ghosts.fillingBefore(
+      isFlat ? flat.adapted(action.expand) : tested(action.expand, comparison))
     adapted.instanceCount = reading(action.instanceCount)
     adapted.arguments = reading(instance: action.arguments)
     adapted.isFair = action.isFair.map { judging(instance: $0) }
@@ -203,7 +204,8 @@ struct StateBridge {
       adapted.actor = { image, ordinal, arguments in codec.withValue(of: image) { actor($0, ordinal, arguments) } }
     }
     if case .bytes(let parameters, let limit, let write) = action.identity {
-      adapted.identity = .bytes(parameters: parameters, limit: limit) { [flat, isFlat] image, ordinal, parameter, bytes in
+      adapted.identity = .bytes(parameters: parameters, limit: limit) {
+        [flat, isFlat] image, ordinal, parameter, bytes in
         if isFlat { return flat.evaluate(image) { write($0, ordinal, parameter, bytes) } }
         return flat.codec.withValue(of: image) { write($0, ordinal, parameter, bytes) }
       }

@@ -201,7 +201,9 @@ struct ValueCache {
     let (contentSize, isPlaceholder) = decode(number, coder, to: value)
 
     storage.pointee.byNumber.insert(entry, hash: key)
-    if !isPlaceholder && !coder.pointee.isFlat { storage.pointee.byBytes.insert(entry, hash: Self.hashOfBytes(value, coder)) }
+    if !isPlaceholder && !coder.pointee.isFlat {
+      storage.pointee.byBytes.insert(entry, hash: Self.hashOfBytes(value, coder))
+    }
     storage.pointee.byteCount += 200 + size + 2 * contentSize
     return entry
   }
@@ -250,8 +252,20 @@ struct ValueCache {
     return switch size {
     case 8: mix(seed, value.loadUnaligned(as: UInt64.self))
     case 16: mix(mix(seed, value.loadUnaligned(as: UInt64.self)), (value + 8).loadUnaligned(as: UInt64.self))
-    default: ce_hash_bytes(seed, value, size)
+    default: quickHash(of: value, size: size, seed: seed)
     }
+  }
+
+  /// The multiplications do not wait for each other. The last word may overlap the one before it.
+  private static func quickHash(of value: UnsafeRawPointer, size: Int, seed: UInt64) -> UInt64 {
+    guard size >= 8 else { return ce_hash_bytes(seed, value, size) }
+    var sum = value.loadUnaligned(fromByteOffset: size &- 8, as: UInt64.self)
+    for word in 0..<size / 8 {
+      sum =
+        (sum &<< 23 | sum &>> 41) &+ value.loadUnaligned(fromByteOffset: 8 &* word, as: UInt64.self)
+        &* 0x9E37_79B9_7F4A_7C15
+    }
+    return mix(seed, sum)
   }
 
   /// The constant sizes of a collection and of a string need no call.

@@ -23,7 +23,8 @@ extension FileCheck {
   {
     let plan = AttemptPlan(
       hasTrial: prepared.early != nil, firstReduction: job.firstReduction,
-      networkCapacities: job.mayRepeatSearches ? runner.networkCapacities(for: values) : [], mayRepeatSearch: job.mayRepeatSearches)
+      networkCapacities: job.mayRepeatSearches ? runner.networkCapacities(for: values) : [],
+      mayRepeatSearch: job.mayRepeatSearches)
     // Attempts that differ only in their reduction run the same program, and share its comparison.
     var compared: (program: URL, entry: Comparisons.Entry?)?
 
