@@ -174,7 +174,7 @@ let package = Package(
     .testTarget(name: "SystemTests", dependencies: ["DistCheckSystem", "TestSupport"]),
     .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
     .testTarget(name: "ValuesTests", dependencies: ["DistCheck", "DistCheckSwift", "TestSupport"]),
-    .testTarget(name: "FlatTests", dependencies: ["DistCheckFlat", "TestSupport"]),
+    .testTarget(name: "FlatTests", dependencies: ["DistCheckFlat", "DistCheckKernel", "TestSupport"]),
   ],
   swiftLanguageModes: [.v6]
 )

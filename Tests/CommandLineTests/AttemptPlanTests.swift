@@ -31,6 +31,17 @@ import Testing
     #expect(attempts(of: plan, .needsOptimizedBuild, .needsOptimizedBuild) == [Attempt(build: .requested), nil])
   }
 
+  @Test func flatCodeIsFollowedByOrdinaryCodeOnce() {
+    let early = Attempt.Reason.flatCodeHasFailed(because: "layout", hasSearched: false)
+    let late = Attempt.Reason.flatCodeHasFailed(because: "results", hasSearched: true)
+    #expect(attempts(of: AttemptPlan(), late, late) == [Attempt(build: .ordinary(because: "results")), nil])
+
+    // The checkpoint of the first search would be in the way.
+    let plan = AttemptPlan(mayRepeatSearch: false)
+    #expect(attempts(of: plan, early) == [Attempt(build: .ordinary(because: "layout"))])
+    #expect(attempts(of: plan, late) == [nil])
+  }
+
   @Test func reductionsAreTriedInOrder() {
     #expect(
       attempts(of: AttemptPlan(firstReduction: .mergedCalls), .cannotMergeCalls, Self.finished, Self.finished) == [

@@ -155,6 +155,30 @@ import Testing
     #expect(numbers.count > 500)
   }
 
+  /// Checkpoints, tokens and the order of choices depend on numbers, so the form of storage must not change them.
+  @Test(arguments: [1, 2, 3, 128, 129]) func aListedValueHasTheNumberOfItsBytes(count: Int) {
+    var random = SplitMix64(seed: count)
+    let words = (0..<3 * count).map { _ in random.next() }
+    for _ in 0..<2 {
+      let content = PooledContent(elements: words, count: count, stride: 24)
+      #expect((content.entries(ofStride: 24) != nil) == (2...128).contains(count))
+      #expect(content.number == ce_hash_bytes(0, words, 24 * count))
+      #expect(PooledContent(bytes: words, size: 24 * count).number == content.number)
+      #expect(content.withBytes { Array(UnsafeRawBufferPointer(start: $0, count: 24 * count)) } == words.withUnsafeBytes(Array.init))
+    }
+  }
+
+  @Test func aDraftIsInThePoolOnlyOnceItIsKept() {
+    let drafts = ce_make_drafts()
+    defer { ce_free_drafts(drafts) }
+    ce_use_drafts(drafts)
+    let numbers = [1, 2].map { PooledContent(elements: [0x0DAF7, $0, 3, 4], count: 2, stride: 16, mayBeDraft: true).number }
+    #expect(numbers.allSatisfy { PooledContent(number: $0) != nil })
+    #expect(ce_keep_draft(drafts, numbers[0]))
+    ce_use_drafts(nil)
+    #expect(numbers.map { PooledContent(number: $0) != nil } == [true, false])
+  }
+
   @Test func versionsOfALongLogShareTheirMemory() {
     let pool = ce_make_pool(.max)
     var log = Array(0..<10_000)

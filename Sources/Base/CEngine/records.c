@@ -1,8 +1,10 @@
 #include "records.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 // A hash table with linear probing. A slot has the lower half of a record's number, and then its place.
 struct table {
@@ -115,6 +117,24 @@ uint64_t ce_long_tag(const ce_content *content) { return ((const uint64_t *)cont
 
 static uint64_t room_in_chunk(uint64_t place) { return CHUNK_WORDS - place % CHUNK_WORDS; }
 
+static bool is_spilled(const ce_pool *pool, uint64_t chunk) { return chunk - pool->firstSpilled < pool->spilledCount; }
+
+// The zeros are written first, because a full disk would otherwise crash the program at some later write.
+static void *map_from_file(ce_pool *pool, uint64_t chunk) {
+  static char zeros[1 << 16];
+  if (pool->spilledCount == 0) pool->firstSpilled = chunk;
+  if (chunk != pool->firstSpilled + pool->spilledCount) return NULL;
+
+  off_t start = (off_t)pool->spilledCount * 8 * CHUNK_WORDS;
+  for (off_t done = 0; done < 8 * CHUNK_WORDS; done += (off_t)sizeof zeros) {
+    if (pwrite(pool->file, zeros, sizeof zeros, start + done) != sizeof zeros) return NULL;
+  }
+  void *pages = mmap(NULL, 8 * CHUNK_WORDS, PROT_READ | PROT_WRITE, MAP_SHARED, pool->file, start);
+  if (pages == MAP_FAILED) return NULL;
+  pool->spilledCount++;
+  return pages;
+}
+
 // The caller holds the lock.
 static ce_place add(ce_pool *pool, ce_content header, uint64_t tag, const void *stored) {
   bool isCrowded = pool->table == NULL || 5 * pool->count >= 4 * pool->table->mask;
@@ -125,6 +145,7 @@ static ce_place add(ce_pool *pool, ce_content header, uint64_t tag, const void *
   uint64_t place = pool->end + (length + HEADER_WORDS > room_in_chunk(pool->end) ? room_in_chunk(pool->end) : 0);
   uint64_t chunk = place / CHUNK_WORDS;
   if (chunk >= CE_CHUNK_COUNT) return 0;
+  if (pool->chunks[chunk] == NULL && pool->file > 0) pool->chunks[chunk] = map_from_file(pool, chunk);
   if (pool->chunks[chunk] == NULL) pool->chunks[chunk] = map_pages(8 * CHUNK_WORDS, chunk > 0);
   if (pool->chunks[chunk] == NULL) return 0;
 
@@ -136,7 +157,7 @@ static ce_place add(ce_pool *pool, ce_content header, uint64_t tag, const void *
   put(pool->table, header.number << 32 | place);
   pool->end = place + length;
   pool->count++;
-  addedBytes += (ptrdiff_t)(8 * length);
+  if (!is_spilled(pool, chunk)) addedBytes += (ptrdiff_t)(8 * length);
   return (ce_place)place;
 }
 
@@ -154,6 +175,36 @@ ce_place ce_add_record(ce_pool *pool, ce_content header, uint64_t tag, const voi
   if (place == 0) place = add(pool, header, tag, stored);
   pthread_mutex_unlock(&pool->lock);
   return place;
+}
+
+// MARK: Spilling
+
+void ce_spill_pool(ce_pool *pool, const char *folder) {
+  char *path = malloc(strlen(folder) + sizeof "/values-XXXXXX");
+  if (path == NULL) return;
+  strcat(strcpy(path, folder), "/values-XXXXXX");
+
+  lock(pool);
+  if (pool->file <= 0 && (pool->file = mkstemp(path)) > 0) {
+    unlink(path);
+    fcntl(pool->file, F_SETFD, FD_CLOEXEC);
+  }
+  pthread_mutex_unlock(&pool->lock);
+  free(path);
+}
+
+ptrdiff_t ce_spilled_pool_bytes(ce_pool *pool) {
+  lock(pool);
+  uint64_t count = pool->spilledCount;
+  pthread_mutex_unlock(&pool->lock);
+  return (ptrdiff_t)(8 * CHUNK_WORDS * count);
+}
+
+void ce_evict_pool(ce_pool *pool) {
+  uint64_t count = (uint64_t)ce_spilled_pool_bytes(pool) / (8 * CHUNK_WORDS);
+  for (uint64_t index = 0; index < count; index++) {
+    madvise(pool->chunks[pool->firstSpilled + index], 8 * CHUNK_WORDS, MADV_DONTNEED);
+  }
 }
 
 // MARK: Listing and releasing

@@ -19,6 +19,10 @@ struct ce_pool {
   // The place of the next record.
   uint64_t end;
   uint64_t count;
+  // The descriptor of the file that holds the latest chunks, or 0.
+  int file;
+  // The chunks in that file.
+  uint64_t firstSpilled, spilledCount;
 };
 
 extern ce_pool ce_pool_of_process;

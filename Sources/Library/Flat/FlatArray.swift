@@ -1,6 +1,7 @@
 import CDistCheckEngine
 import DistCheckKernel
 import DistCheckLanguage
+import DistCheckSystem
 
 /// A look-alike of `Array` that is a trivially copyable handle to immutable elements. A change makes new contents in
 /// the thread's arena.

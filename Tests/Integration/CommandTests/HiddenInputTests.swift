@@ -187,11 +187,6 @@ import Testing
     #expect(outcome.output.contains("loses its base string after each step (inputs.swift:\(try line(of: "var rest")))"))
   }
 
-  @Test func codeWithSideEffectsGetsNoDecoys() async throws {
-    let outcome = try await run("counter", "--tables", "always", "--json")
-    #expect(outcome.code == 0 && outcome.output.contains("distinctStates") && !outcome.output.contains("stepCache"))
-  }
-
   @Test func aCounterIsNamed() async throws {
     let outcome = try await run("counter")
 

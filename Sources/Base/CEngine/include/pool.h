@@ -103,6 +103,16 @@ ce_drafts *ce_use_drafts(ce_drafts *drafts);
 /// Adds the value with this number to the pool, if it is a draft. Returns false where `ce_intern` returns NULL.
 bool ce_keep_draft(ce_drafts *drafts, uint64_t number);
 
+// MARK: Spilling
+
+/// Keeps later records in a nameless file in this folder. If the disk fails, they stay in memory and are counted.
+void ce_spill_pool(ce_pool *pool, const char *folder);
+
+ptrdiff_t ce_spilled_pool_bytes(ce_pool *pool);
+
+/// Gives back the memory of the spilled records. They keep their addresses, and are read again when they are needed.
+void ce_evict_pool(ce_pool *pool);
+
 // MARK: Listing and releasing
 
 /// The state of a pool at one time.

@@ -13,7 +13,7 @@ package struct Rewriting: Equatable, Sendable {
   }
 
   package var text: String {
-    guard let reason else { return "on: flat collections" }
-    return "off: flat collections, because \(reason)\(line.map { " (line \($0))" } ?? "")"
+    guard let reason else { return "compiled against flat collections" }
+    return "no flat collections, because \(reason)\(line.map { " (line \($0))" } ?? "")"
   }
 }

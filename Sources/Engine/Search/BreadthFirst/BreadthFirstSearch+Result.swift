@@ -20,7 +20,7 @@ extension BreadthFirstSearch {
     result.depth = depth
     result.unexploredStates = total.storedStates - total.exploredStates
     result.statesOutsideConstraint = total.statesOutsideConstraint
-    result.spilledBytes = spiller?.spill.byteCount ?? 0
+    result.spilledBytes = spiller.map { $0.spill.byteCount + $0.values.spilledBytes } ?? 0
     result.diskFailure = spiller?.failure
     result.checkpoint = checkpointer.map { .init(isWritten: $0.schedule.isWritten, failure: $0.schedule.failure) }
     result.stateBits = packing.bits

@@ -392,7 +392,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     defer { self.activity = nil }
     return try body(
       StoreWork(
-        pool: pool, maxBytes: bounds.memory - (spiller?.frontierMemory ?? arena.byteCount), elapsed: elapsed,
+        pool: pool, maxBytes: bounds.memory - system.poolBytes - (spiller?.frontierMemory ?? arena.byteCount), elapsed: elapsed,
         shouldAbort: { [self] in
           pause()
           return isStopped && mayGiveUp
@@ -459,8 +459,9 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// regularly.
   func pause() {
     let now = ContinuousClock.now
-    // States can be spilled to disk, but pooled values cannot.
-    if (spiller == nil ? byteCount : system.poolBytes) > bounds.memory { control.pointee.request(.memory) }
+    spiller?.values.makeRoom(poolBytes: system.poolBytes, at: now)
+    // With spilling, the store and the frontier keep to their shares, and only the pool's table goes on growing.
+    if (spiller == nil ? byteCount : 2 * system.poolBytes) > bounds.memory { control.pointee.request(.memory) }
     if spiller?.isNextLevelTooLarge ?? false || checkpointer?.schedule.isDue ?? false
       || thresholds.rendezvousPerCheckpoint != nil || rebuilder?.wantsRendezvous ?? false
       || activeCache?.wantsRendezvous(at: now) ?? false

@@ -1,9 +1,11 @@
+import DistCheckKernel
 import DistCheckRuntime
 import Synchronization
 
 /// Moves the states and levels of a breadth-first search to a `Spill` when memory is full, and reads them back.
 final class Spiller {
   let spill: Spill
+  var values: PoolSpiller
   private let store: any SpillableStore
   private let arena: FrontierArena
   /// The bound on the memory of the search, in bytes.
@@ -23,6 +25,7 @@ final class Spiller {
   init?(_ store: some StateStore, _ spill: Spill?, _ arena: FrontierArena, memory: Int) {
     guard let spill, let store = store as? any SpillableStore else { return nil }
     self.spill = spill
+    values = PoolSpiller(folder: spill.folder, memory: memory)
     self.store = store
     self.arena = arena
     self.memory = memory
