@@ -19,7 +19,8 @@ extension UInt8: Sample {
 extension String: Sample {
   /// Short strings, strings on the heap, and two spellings of one character.
   static func make(_ number: Int) -> String {
-    [ "\(number / 4)", String(repeating: "\(number / 4),", count: 9), "\u{E9}\(number / 4)", "e\u{301}\(number / 4)"][number % 4]
+    ["\(number / 4)", String(repeating: "\(number / 4),", count: 9), "\u{E9}\(number / 4)", "e\u{301}\(number / 4)"][
+      number % 4]
   }
 }
 
@@ -37,7 +38,9 @@ struct Arguments<Element: Sample> {
 
   init(count: Int, values: Int, _ random: inout SplitMix64) {
     element = .make(Int.random(in: 0..<values, using: &random))
-    others = (0..<Int.random(in: 0...values / 2, using: &random)).map { _ in .make(Int.random(in: 0..<values, using: &random)) }
+    others = (0..<Int.random(in: 0...values / 2, using: &random)).map { _ in
+      .make(Int.random(in: 0..<values, using: &random))
+    }
     index = Int.random(in: -1...count + 1, using: &random)
     let start = Int.random(in: -1...count, using: &random)
     range = start..<start + Int.random(in: 0...min(3, count - start + 1), using: &random)
@@ -115,4 +118,6 @@ private func outcome<Value, Element>(
 /// Bytes tell apart values that are equal, such as 0 and -0.
 func bytes(of value: Any) -> [UInt8] { Array("\(value)".utf8) }
 
-func inOrder(_ elements: some Sequence) -> [[UInt8]] { elements.map(bytes(of:)).sorted { $0.lexicographicallyPrecedes($1) } }
+func inOrder(_ elements: some Sequence) -> [[UInt8]] {
+  elements.map(bytes(of:)).sorted { $0.lexicographicallyPrecedes($1) }
+}

@@ -164,7 +164,9 @@ import Testing
       #expect((content.entries(ofStride: 24) != nil) == (2...128).contains(count))
       #expect(content.number == ce_hash_bytes(0, words, 24 * count))
       #expect(PooledContent(bytes: words, size: 24 * count).number == content.number)
-      #expect(content.withBytes { Array(UnsafeRawBufferPointer(start: $0, count: 24 * count)) } == words.withUnsafeBytes(Array.init))
+      #expect(
+        content.withBytes { Array(UnsafeRawBufferPointer(start: $0, count: 24 * count)) }
+          == words.withUnsafeBytes(Array.init))
     }
   }
 
@@ -172,7 +174,9 @@ import Testing
     let drafts = ce_make_drafts()
     defer { ce_free_drafts(drafts) }
     ce_use_drafts(drafts)
-    let numbers = [1, 2].map { PooledContent(elements: [0x0DAF7, $0, 3, 4], count: 2, stride: 16, mayBeDraft: true).number }
+    let numbers = [1, 2].map {
+      PooledContent(elements: [0x0DAF7, $0, 3, 4], count: 2, stride: 16, mayBeDraft: true).number
+    }
     #expect(numbers.allSatisfy { PooledContent(number: $0) != nil })
     #expect(ce_keep_draft(drafts, numbers[0]))
     ce_use_drafts(nil)

@@ -124,7 +124,9 @@ import Testing
 
   @Test func aTrapHasSwiftsMessageAndTheUsersLine() async throws {
     let report = try await report("trap", "--optimize", "always")
-    let line = Self.source.split(separator: "\n", omittingEmptySubsequences: false).firstIndex { $0.contains("case .trap") }
+    let line = Self.source.split(separator: "\n", omittingEmptySubsequences: false).firstIndex {
+      $0.contains("case .trap")
+    }
     #expect(report["flatCollections"]["used"] == .boolean(true))
     #expect(report["error"]["message"].string == "Index out of range")
     #expect(report["error"]["line"].integer == line.map { $0 + 1 })

@@ -7,13 +7,25 @@ struct FlatVocabulary {
   private static let knownNames: Set<String> = standardNames.union(libraryNames)
 
   private static let standardNames: Set<String> = [
-    "Array", "ArraySlice", "BitwiseCopyable", "Bool", "Bound", "CaseIterable", "Character", "ClosedRange", "Collection", "Comparable", "CustomStringConvertible", "Dictionary", "Double", "Duration", "Element", "Equatable", "Error", "Hashable", "Identifiable", "InlineArray", "Int", "Int8", "Int16", "Int32", "Int64", "Key", "KeyPath", "Never", "Optional", "Range", "Result", "Self", "Sendable", "Sequence", "Set", "String", "Substring", "Type", "UInt", "UInt8", "UInt16", "UInt32", "UInt64", "UTF8", "Value", "Void", "Wrapped", "WritableKeyPath",
+    "Array", "ArraySlice", "BitwiseCopyable", "Bool", "Bound", "CaseIterable", "Character", "ClosedRange", "Collection",
+    "Comparable", "CustomStringConvertible", "Dictionary", "Double", "Duration", "Element", "Equatable", "Error",
+    "Hashable", "Identifiable", "InlineArray", "Int", "Int8", "Int16", "Int32", "Int64", "Key", "KeyPath", "Never",
+    "Optional", "Range", "Result", "Self", "Sendable", "Sequence", "Set", "String", "Substring", "Type", "UInt",
+    "UInt8", "UInt16", "UInt32", "UInt64", "UTF8", "Value", "Void", "Wrapped", "WritableKeyPath",
   ]
 
   /// The library's code for these never takes the bytes of a trivial value for its content, unless the value has a
   /// bounded type in the user's own version too.
   private static let libraryNames: Set<String> = [
-    "Acceptors", "Action", "Actions", "ActionsBuilder", "Always", "AlwaysEventually", "AlwaysPossible", "Assume", "Assumptions", "Bag", "Bounded", "Check", "Clients", "Clocks", "DataKind", "DistCheck", "DistCheckSwift", "Enumeration", "Eventually", "EventuallyAlways", "Fairness", "FaultBudget", "FaultKind", "Finite", "Formula", "Ghost", "ID", "Inductive", "Initial", "InitialBuilder", "Interchangeable", "Keys", "Kind", "Leaders", "LeadsTo", "Lemmas", "Links", "Log", "Map", "Model", "Models", "NamedKind", "Network", "NetworkMessage", "Nodes", "On", "Packet", "Participants", "Properties", "PropertiesBuilder", "Property", "Proposers", "Queue", "Readers", "Replicas", "Returns", "Scenario", "Servers", "Show", "Sometimes", "Specification", "Step", "Subset", "Table", "Temporal", "Ticks", "Transport", "UnboundedNetwork", "Until", "Values", "ValueSet", "Variables", "VectorClock", "Volatile", "Workers", "Writers",
+    "Acceptors", "Action", "Actions", "ActionsBuilder", "Always", "AlwaysEventually", "AlwaysPossible", "Assume",
+    "Assumptions", "Bag", "Bounded", "Check", "Clients", "Clocks", "DataKind", "DistCheck", "DistCheckSwift",
+    "Enumeration", "Eventually", "EventuallyAlways", "Fairness", "FaultBudget", "FaultKind", "Finite", "Formula",
+    "Ghost", "ID", "Inductive", "Initial", "InitialBuilder", "Interchangeable", "Keys", "Kind", "Leaders", "LeadsTo",
+    "Lemmas", "Links", "Log", "Map", "Model", "Models", "NamedKind", "Network", "NetworkMessage", "Nodes", "On",
+    "Packet", "Participants", "Properties", "PropertiesBuilder", "Property", "Proposers", "Queue", "Readers",
+    "Replicas", "Returns", "Scenario", "Servers", "Show", "Sometimes", "Specification", "Step", "Subset", "Table",
+    "Temporal", "Ticks", "Transport", "UnboundedNetwork", "Until", "Values", "ValueSet", "Variables", "VectorClock",
+    "Volatile", "Workers", "Writers",
   ]
 
   /// Words whose results can depend on the exact type of a collection, or on how often code runs.
@@ -26,7 +38,12 @@ struct FlatVocabulary {
   ]
 
   private static let members: Set<String> = [
-    "allSatisfy", "append", "compactMap", "compactMapValues", "contains", "count", "description", "drop", "dropFirst", "dropLast", "elementsEqual", "enumerated", "filter", "first", "firstIndex", "flatMap", "forEach", "formUnion", "index", "indices", "insert", "intersection", "isEmpty", "joined", "keys", "last", "lastIndex", "map", "mapValues", "max", "merge", "merging", "min", "partition", "popLast", "prefix", "reduce", "remove", "removeAll", "removeFirst", "removeLast", "reverse", "reversed", "sort", "sorted", "split", "starts", "subtract", "subtracting", "suffix", "union", "update", "values",
+    "allSatisfy", "append", "compactMap", "compactMapValues", "contains", "count", "description", "drop", "dropFirst",
+    "dropLast", "elementsEqual", "enumerated", "filter", "first", "firstIndex", "flatMap", "forEach", "formUnion",
+    "index", "indices", "insert", "intersection", "isEmpty", "joined", "keys", "last", "lastIndex", "map", "mapValues",
+    "max", "merge", "merging", "min", "partition", "popLast", "prefix", "reduce", "remove", "removeAll", "removeFirst",
+    "removeLast", "reverse", "reversed", "sort", "sorted", "split", "starts", "subtract", "subtracting", "suffix",
+    "union", "update", "values",
   ]
 
   private let source: String

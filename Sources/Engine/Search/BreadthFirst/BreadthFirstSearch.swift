@@ -392,7 +392,8 @@ final class BreadthFirstSearch<Store: StateStore> {
     defer { self.activity = nil }
     return try body(
       StoreWork(
-        pool: pool, maxBytes: bounds.memory - system.poolBytes - (spiller?.frontierMemory ?? arena.byteCount), elapsed: elapsed,
+        pool: pool, maxBytes: bounds.memory - system.poolBytes - (spiller?.frontierMemory ?? arena.byteCount),
+        elapsed: elapsed,
         shouldAbort: { [self] in
           pause()
           return isStopped && mayGiveUp
