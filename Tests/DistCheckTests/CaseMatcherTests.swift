@@ -6,6 +6,7 @@ import Testing
 
 /// Compares the pattern matching of `On` with Swift's `if case`, for every kind of enum layout.
 @Suite(.timed) struct CaseMatcherTests {
+  struct BoundedMessage: NetworkMessage {}
   enum Color: Enumeration { case red, green, blue }
   /// These enums store their tag in spare bits, in a separate byte, in unused payload patterns, and in several bytes.
   enum Spare: Equatable { case flag(Bool), color(Color), pair(Bool, Color?), stop, go }
@@ -22,7 +23,7 @@ import Testing
   private func compare<Value: BitwiseCopyable & Equatable, Payload: BitwiseCopyable>(
     _ constructor: (Payload) -> Value, _ payloads: [Payload], among all: [Value]
   ) {
-    let matcher = CaseMatcher(constructor)
+    let matcher = CaseMatcher<BoundedMessage, Value, Payload>(constructor)
     let own = payloads.map(constructor)
     for value in all + own {
       #expect(matcher.matches(value) == own.contains(value), "\(value)")
@@ -31,7 +32,7 @@ import Testing
   }
 
   private func compare<Value: BitwiseCopyable & Equatable>(_ empty: Value, among all: [Value]) {
-    let matcher = CaseMatcher<Value, Void>(equalTo: empty)
+    let matcher = CaseMatcher<BoundedMessage, Value, Void>(equalTo: empty)
     UnusedBytes.learn(Value.self)
     for value in all { #expect(matcher.matches(UnusedBytes.cleared(value)) == (value == empty), "\(empty), \(value)") }
   }

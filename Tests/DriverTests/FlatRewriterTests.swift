@@ -21,6 +21,9 @@ import Testing
     (#"{ let a = ["k": [0]] }"#, #"{ let a = (["k": ([0] as Array)] as Dictionary) }"#),
     ("{ static let a = f(), n = 3 }", "{ static let a = FlatConstant() <~~  f(), n = 3 }"),
     ("let a: Set<Int> =\n[1]\nfunc f() {}", "let a: Set<Int> = FlatConstant() <~~ \n[1]\nfunc f() {}"),
+    ("{ static private let a: Set<Int>=f() >= 1 }", "{ static private let a: Set<Int>= FlatConstant() <~~ f() >= 1 }"),
+    ("let n = 3\n.times(), (a, b) = f()", "let n = FlatConstant() <~~  3\n.times(), (a, b) = FlatConstant() <~~  f()"),
+    ("{ var a: [Int]?; s.a = Kind.allCases }", "{ var a: Array<Int>?; s.a = Kind.allCases.map({ $0 }) }"),
     (#"a.map(\.b?.c).count(where: \.d)"#, "a.map({ $0.b?.c }).count(where: { $0.d })"),
     (
       #"{ var jobs: Set<Int> }; Action("x", for: ID<A, 2>.self, 0..<2, each: \.jobs)"#,

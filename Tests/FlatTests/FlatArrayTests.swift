@@ -78,7 +78,7 @@ import Testing
     all.append(
       Operation(
         { c, a in Swift.Set([c, Array(c[...]), Array(a.others)]).count },
-        { c, a in Swift.FlatSet([c, FlatArray(c[...]), FlatArray(a.others)]).count }))
+        { c, a in Swift.Set([c, FlatArray(c[...]), FlatArray(a.others)]).count }))
     all.append(
       Operation({ c, a in c.firstIndex(of: a.element) as Any }, { c, a in c.firstIndex(of: a.element) as Any }))
     all.append(

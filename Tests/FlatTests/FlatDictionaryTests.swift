@@ -93,7 +93,7 @@ import Testing
     all.append(
       Operation(
         { c, _ in Swift.Set([c, Dictionary(keys: c.keys.sorted()) { c[$0]! }, [:]]).count },
-        { c, _ in Swift.FlatSet([c, FlatDictionary(keys: c.keys.sorted()) { c[$0]! }, [:]]).count }))
+        { c, _ in Swift.Set([c, FlatDictionary(keys: c.keys.sorted()) { c[$0]! }, [:]]).count }))
     all.append(Operation({ c, _ in (c.count, c.isEmpty) }, { c, _ in (c.count, c.isEmpty) }))
     all.append(Operation({ c, a in c.filter { $0.key == a.element } }, { c, a in c.filter { $0.key == a.element } }))
     return all

@@ -14,8 +14,12 @@ import Testing
     all.append(Operation({ c, a in a.others.count(where: c.contains) }, { c, a in a.others.count(where: c.contains) }))
     all.append(
       Operation(
-        { c, a in c.firstIndex(of: a.element).map { c.remove(at: $0) } as Any },
-        { c, a in c.firstIndex(of: a.element).map { c.remove(at: $0) } as Any }))
+        { c, a in c.indices.first { c[$0] == a.element }.map { c.remove(at: $0) } as Any },
+        { c, a in c.indices.first { c[$0] == a.element }.map { c.remove(at: $0) } as Any }))
+    all.append(
+      Operation(
+        { c, a in (c.firstIndex(of: a.element) == nil, c.firstIndex { $0 < a.element } == nil) },
+        { c, a in (c.firstIndex(of: a.element) == nil, c.firstIndex { $0 < a.element } == nil) }))
     all.append(Operation({ c, _ in c[c.endIndex] }, { c, _ in c[c.endIndex] }))
     all.append(Operation({ c, _ in c.indices.count }, { c, _ in c.indices.count }))
     all.append(Operation({ c, _ in inOrder(c.indices.map { c[$0] }) }, { c, _ in inOrder(c.indices.map { c[$0] }) }))
@@ -60,7 +64,7 @@ import Testing
     all.append(
       Operation(
         { c, a in Swift.Set([c, Set(c.sorted()), Set(a.others)]).count },
-        { c, a in Swift.FlatSet([c, FlatSet(c.sorted()), FlatSet(a.others)]).count }))
+        { c, a in Swift.Set([c, FlatSet(c.sorted()), FlatSet(a.others)]).count }))
     all.append(Operation({ c, _ in (c.min(), c.count, c.isEmpty) }, { c, _ in (c.min(), c.count, c.isEmpty) }))
     all.append(
       Operation(
@@ -84,4 +88,18 @@ import Testing
   @Test func singleBytes() { check(UInt8.self) }
   @Test func strings() { check(String.self) }
   @Test func floatingPointNumbers() { check(Double.self) }
+
+  @Test(arguments: [1, 1_000]) func aStaleIndexTrapsEvenIfTheElementsAreTheSameAgain(element: Int) {
+    QuietTraps.enable()
+    for byPredicate in [false, true] {
+      let found = unlessFailing {
+        var set: FlatSet = [element, 2]
+        let index = byPredicate ? set.firstIndex { $0 == element } : set.firstIndex(of: element)
+        set.insert(5)
+        set.remove(5)
+        return index.map { set[$0] } ?? 0
+      }
+      #expect(found == nil)
+    }
+  }
 }

@@ -183,6 +183,20 @@ import Testing
     #expect(numbers.map { PooledContent(number: $0) != nil } == [true, false])
   }
 
+  @Test(arguments: [true, false]) func spilledValuesAreFoundAgainAndTakeNoMemory(hasFolder: Bool) {
+    let pool = ce_make_pool(.max)
+    ce_spill_pool(pool, NSTemporaryDirectory() + (hasFolder ? "" : "/no such folder"))
+    let values = (0..<8_000).map { [Int](repeating: $0, count: 128) }
+    _ = ce_take_added_bytes()
+    let contents = values.map { ce_intern(pool, 0, $0, 1_024) }
+    let added = ce_take_added_bytes()
+    #expect(hasFolder ? added < 200_000 : added > 8_000_000)
+    #expect(ce_spilled_pool_bytes(pool) == (hasFolder ? 8 << 20 : 0))
+
+    ce_evict_pool(pool)
+    #expect(!contents.contains(nil) && values.map { ce_intern(pool, 0, $0, 1_024) } == contents)
+  }
+
   @Test func versionsOfALongLogShareTheirMemory() {
     let pool = ce_make_pool(.max)
     var log = Array(0..<10_000)

@@ -53,7 +53,10 @@ public struct FlatArray<Element>: RandomAccessCollection, MutableCollection, Fla
       require(bounds.upperBound <= count, "Array index is out of range")
       return FlatSlice(base: self, bounds: bounds)
     }
-    set { replaceSubrange(bounds, with: newValue) }
+    set {
+      _ = self[bounds]
+      replaceSubrange(bounds, with: newValue)
+    }
   }
 
   @frozen
@@ -195,7 +198,7 @@ extension FlatArray: ExpressibleByArrayLiteral {
 extension FlatArray: Equatable where Element: Equatable {
   @inlinable
   public static func == (left: Self, right: Self) -> Bool {
-    left.count == right.count && (left.base == right.base || left.elementsEqual(right))
+    left.handle.bits == right.handle.bits || left.count == right.count && left.elementsEqual(right)
   }
 }
 

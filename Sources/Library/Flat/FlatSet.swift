@@ -94,7 +94,20 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   }
 
   @inlinable
-  public func firstIndex(of element: Element) -> FlatIndex? {
+  public func firstIndex(of element: Element) -> FlatIndex? { ownIndex(of: element).map(forUser) }
+
+  @inlinable
+  public func firstIndex(where predicate: (Element) throws -> Bool) rethrows -> FlatIndex? {
+    try indices.first { try predicate(self[$0]) }.map(forUser)
+  }
+
+  /// Equal masks have the same handle, so a mask cannot tell whether an index is stale. It refuses the ones that it has
+  /// handed out, and the search starts again with Swift's own collections.
+  @inlinable
+  func forUser(_ index: FlatIndex) -> FlatIndex { isMask ? FlatIndex(index.offset, in: FlatArray<Element>().handle) : index }
+
+  @inlinable
+  func ownIndex(of element: Element) -> FlatIndex? {
     guard isMask else { return position(of: element).map { FlatIndex($0, in: handle) } }
     return contains(element) ? FlatIndex(Small.bit(of: element).trailingZeroBitCount, in: handle) : nil
   }
@@ -133,7 +146,7 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   }
 
   @inlinable @discardableResult
-  public mutating func remove(_ element: Element) -> Element? { firstIndex(of: element).map { remove(at: $0) } }
+  public mutating func remove(_ element: Element) -> Element? { ownIndex(of: element).map { remove(at: $0) } }
 
   @inlinable @discardableResult
   public mutating func remove(at index: FlatIndex) -> Element {

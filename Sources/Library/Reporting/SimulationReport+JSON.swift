@@ -13,7 +13,7 @@ extension SimulationReport: JSONRecord {
     .key("lengths", \.lengths), .key("endings", \.endings), .key("found", \.origin), .key("properties", \.properties),
     .key("actions", \.actions), .later("quantities", \.quantities), .key("error", \.fault),
     .key("expectation", \.expectation), .sparse("assumes", \.fixedInputs), .sparse("links", \.links),
-    .sparse("notes", \.notes),
+    .sparse("notes", \.notes), .sparse("flatCollections", \.rewriting),
   ]
 
   public var json: JSON { Self.keys.json(of: self) }

@@ -39,6 +39,7 @@ public struct SimulationReport: Equatable, Sendable {
   package var fixedInputs: [FixedInput] = []
   package var notes: [String] = []
   package var links: [InferredLinks] = []
+  package var rewriting: Rewriting?
 
   public struct Property: Equatable, Sendable {
     public var name: String = ""

@@ -42,7 +42,7 @@ import Testing
     struct Mail: Specification {
       enum Quirk { case none, trap, text, copies }
       var quirk = Quirk.none, transport = Transport.unordered
-      static let sizes: [Int] = [1, 2]
+      static private let sizes: [Int] = [1, 2]
 
       enum Message: NetworkMessage { case batch(to: Int, items: [Int]), ack(to: Int, seen: Set<Int>) }
       struct State {
@@ -151,7 +151,8 @@ import Testing
   @Test func aSimulationTestsFlatCodeToo() async throws {
     try await Self.compiled.value
     let outcome = try await Library.workspace.run(
-      "simulate", "flat.swift", "--model", "outside", "--optimize", "always", "--walks", "20", "--seed", "1")
-    #expect(outcome.code == 0 && outcome.output.contains("few edges"), "\(outcome.errors)")
+      "simulate", "flat.swift", "--model", "outside", "--optimize", "always", "--walks", "20", "--seed", "1", "--json")
+    #expect(outcome.code == 0, "\(outcome.errors)")
+    #expect(JSON(parsing: outcome.output)?["flatCollections"]["used"] == .boolean(true))
   }
 }

@@ -44,7 +44,14 @@ struct FlatRewriter {
   consuming func flat() -> String {
     for index in code.tokens.indices {
       if code[index] == "[" { rewriteBrackets(at: index) }
-      if ["let", "var"].contains(code[index]) && code[index - 1] == "static" { protectConstants(after: index) }
+      if code[index] == "allCases" { rewriteCases(at: index) }
+      // Other modifiers may come between the two keywords.
+      if code[index] == "static",
+        let keyword = (index..<code.tokens.count).first(where: { Self.declarationKeywords.contains(code[$0]) }),
+        ["let", "var"].contains(code[keyword])
+      {
+        protectConstants(after: keyword)
+      }
     }
     for index in code.outerIndices(from: 0, to: code.tokens.count) where ["let", "var"].contains(code[index]) {
       // The size of a specification is declared with `let` too.
@@ -84,7 +91,7 @@ struct FlatRewriter {
 
   private mutating func rewriteBrackets(at opener: Int) {
     guard let closer = closers[opener] else { return }
-    if endOfType(at: opener) == closer + 1, !hasString(from: opener, to: closer) {
+    if endOfType(at: opener) != nil, !hasString(from: opener, to: closer) {
       if Self.listedTypes.contains(code[opener + 1]) && !names.types.contains(code[opener + 1]) { return }
       let colon = items(from: opener, to: closer).first { code[$0] == ":" }
       edit(opener, own: colon == nil ? "Array<" : "Dictionary<")
@@ -95,6 +102,14 @@ struct FlatRewriter {
     {
       giveType(toLiteral: opener, closer)
     }
+  }
+
+  /// The compiler declares `allCases` with Swift's own array. `map` gives whichever array an assignment needs.
+  private mutating func rewriteCases(at member: Int) {
+    guard !names.values.contains("allCases"), code[member - 1] == ".", code[member - 3] == "=",
+      ![".", "["].contains(code[member + 1])
+    else { return }
+    edit(member, after: ".map({ $0 })")
   }
 
   /// Without a context, a literal would have Swift's own type.
@@ -154,20 +169,23 @@ struct FlatRewriter {
   /// Puts `FlatConstant` before each initial value in a global or static declaration.
   private mutating func protectConstants(after keyword: Int) {
     var index = keyword + 1
+    var isInValue = false
     while index < code.tokens.count, code[index] != "}",
       !Self.declarationKeywords.contains(code[index]) || code[index - 1] == "."
     {
-      // A number stays as it is, so that the optimiser can fold it.
-      let isNumber = code[index + 1].first?.isNumber == true && (code.startsLine(index + 2) || code[index + 2] == ",")
-      if isAssignment(index) && !isNumber { edit(index, after: " FlatConstant() <~~ ") }
+      if code[index] == "=" && !isInValue {
+        isInValue = true
+        // A number stays as it is, so that the optimiser can fold it.
+        if !isLoneNumber(at: index + 1) { edit(index, after: " FlatConstant() <~~ ") }
+      } else if code[index] == "," && (code[index + 1] == "(" || ["=", ":"].contains(code[index + 2])) {
+        isInValue = false
+      }
       index = max(index, closers[index] ?? code.partners[index] ?? index) + 1
     }
   }
 
-  private func isAssignment(_ index: Int) -> Bool {
-    let offset = code.tokens[index].offset
-    return code[index] == "=" && !"=!<>".utf8.contains(bytes[offset - 1])
-      && bytes[min(offset + 1, bytes.count - 1)] != UInt8(ascii: "=")
+  private func isLoneNumber(at index: Int) -> Bool {
+    code[index].first?.isNumber == true && (code.isWord(index + 1) || ["", ",", ";", "}"].contains(code[index + 1]))
   }
 
   // MARK: Key paths

@@ -72,6 +72,7 @@ struct SimulateTask: ModelTask {
         outcome: model.expectation.outcome.description, mismatches: expectation.mismatches(result)))
     report.fixedInputs = system.fixedInputs
     let isStopped = result.fault != nil || result.stopReason == .interrupt
+    if target.flatCode != nil { report.rewriting = .used }
     report.links = system.inferredLinks(afterTaking: isStopped ? 0 : result.checkedStates, walks: true, walked.sample)
     if result.fault == nil {
       report.quantities = try estimates(timeout: timeout.map { $0 * 2 / 3 })

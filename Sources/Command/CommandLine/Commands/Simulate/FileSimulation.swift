@@ -71,6 +71,7 @@ struct FileSimulation {
     let events = try await compiled.ask(
       .simulate(compiled.subject, request), deadline: limit?.deadline, progress: Self.progress())
     guard case .simulationReport(var report)? = events.last else { throw CommandError.noReport }
+    report.rewriting = report.rewriting ?? compiled.runner.unusedRewriting
     let reason = Attempt.Reason(report.fault)
     if let fault = report.fault {
       report.fault = await runner.locate(fault, in: compiled.program)
