@@ -1,4 +1,5 @@
 import DistCheckFlat
+import DistCheckKernel
 import DistCheckLanguage
 import TestSupport
 import Testing

@@ -104,7 +104,9 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   /// Equal masks have the same handle, so a mask cannot tell whether an index is stale. It refuses the ones that it has
   /// handed out, and the search starts again with Swift's own collections.
   @inlinable
-  func forUser(_ index: FlatIndex) -> FlatIndex { isMask ? FlatIndex(index.offset, in: FlatArray<Element>().handle) : index }
+  func forUser(_ index: FlatIndex) -> FlatIndex {
+    isMask ? FlatIndex(index.offset, in: FlatArray<Element>().handle) : index
+  }
 
   @inlinable
   func ownIndex(of element: Element) -> FlatIndex? {
