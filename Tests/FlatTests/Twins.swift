@@ -17,10 +17,11 @@ extension UInt8: Sample {
 }
 
 extension String: Sample {
-  /// Short strings, strings on the heap, and two spellings of one character.
+  /// Short strings, strings on the heap, and two spellings of one character. That character comes last, because Swift
+  /// 6.3's `<` is otherwise not transitive.
   static func make(_ number: Int) -> String {
-    ["\(number / 4)", String(repeating: "\(number / 4),", count: 9), "\u{E9}\(number / 4)", "e\u{301}\(number / 4)"][
-      number % 4]
+    let digits = "\(number / 4)"
+    return [digits, String(repeating: digits + ",", count: 9), digits + "\u{E9}", digits + "e\u{301}"][number % 4]
   }
 }
 
