@@ -6,20 +6,21 @@ import DistCheckRuntime
 ///
 /// The code is unsafe: it trusts that the program's offsets are within the state that the program was compiled for.
 struct Permuter {
+  /// The operations for a state, or for an element of a pooled value.
+  private typealias Program = UnsafeMutablePointer<SymmetryOperation>
+
   let words: Int
   let identityCount: Int
   let tables: SymmetryTables
   /// Nil if the group is too large.
   let compiled: PermutationTables?
-  private var program: UnsafeMutablePointer<SymmetryOperation>
+  private let ofState: Program
   private let memory: ScratchMemory = ScratchMemory()
   /// The links are unmanaged, because all threads would contend for their reference counts.
   private let links: UnsafeMutableBufferPointer<Unmanaged<Layout.Links>>
   private let elementImages: ElementImages?
   private let pooledPrograms: ElementPrograms
   private let pooledImages: PooledImages?
-  /// Whether the program is that of a pooled value's elements, and not that of a state.
-  private var isInPooledValue: Bool = false
   private let programCount: Int
   private let element: UnsafeMutableRawPointer
   /// The permutation: for each identity, the number of its image within its kind. A kind has at most 64 identities.
@@ -32,16 +33,19 @@ struct Permuter {
     tables = symmetry.tables
     compiled = compiles ? PermutationTables(symmetry) : nil
     programCount = symmetry.program.count
-    program = memory.copy(of: symmetry.program).baseAddress!
+    ofState = memory.copy(of: symmetry.program).baseAddress!
     links = memory.copy(of: tables.links.map(Unmanaged.passUnretained))
     elementImages = compiled != nil && symmetry.elementSize > 1 ? ElementImages(in: memory) : nil
     pooledPrograms = ElementPrograms(tables, in: memory)
-    pooledImages = PooledImages(symmetry, in: memory)
+    pooledImages = PooledImages(symmetry)
     element = UnsafeMutableRawPointer(memory.allocate(symmetry.elementSize) as UnsafeMutablePointer<UInt8>)
     images = memory.copy(of: symmetry.kinds.flatMap { Array(0..<UInt8($0.count)) }).baseAddress!
   }
 
-  func deallocate() { memory.deallocate() }
+  func deallocate() {
+    pooledImages?.deallocate()
+    memory.deallocate()
+  }
 
   /// The permutation is the one in `images`. The state's padding must be cleared.
   func permute(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
@@ -58,7 +62,7 @@ struct Permuter {
 
   func interpret(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
     target.update(from: state, count: words)
-    run(0, programCount, UnsafeRawPointer(state), UnsafeMutableRawPointer(target))
+    run(ofState, 0, programCount, UnsafeRawPointer(state), UnsafeMutableRawPointer(target))
   }
 
   /// The image of a state after swapping two identities of the kind that begins at `base`. `images` must be the
@@ -80,23 +84,26 @@ struct Permuter {
   /// permutation.
   func run(_ index: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer, forTable number: Int) {
     assert(index >= 0 && index < programCount)
+    let program = ofState
     let operation = program + index
     let next = Int(operation.pointee.end)
     let size = Int(operation.pointee.size)
     guard operation.pointee.code == .list, ElementImages.sizes ~= size, let elementImages else {
-      return run(index, next, source, target)
+      return run(program, index, next, source, target)
     }
     let offset = Int(operation.pointee.offset)
     let owner = 1 &+ number &* programCount &+ index
     runList(operation, source + offset, target + offset) { element, image in
       elementImages.write(imageOf: element, to: image, size: size, owner: owner) {
-        run(index &+ 1, next, element, image)
+        run(program, index &+ 1, next, element, image)
       }
     }
   }
 
   /// The target must start as a copy of the source.
-  func run(_ first: Int, _ end: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer) {
+  private func run(
+    _ program: Program, _ first: Int, _ end: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer
+  ) {
     var index = first
     while index < end {
       let operation = program + index
@@ -118,20 +125,21 @@ struct Permuter {
           rest &= rest &- 1
         }
         target.storeBytes(of: result, toByteOffset: offset, as: UInt64.self)
-      case .map: runMap(operation, index, next, source + offset, target + offset)
-      case .list: runList(operation, source + offset, target + offset) { [index] in run(index &+ 1, next, $0, $1) }
+      case .map: runMap(program, operation, index, next, source + offset, target + offset)
+      case .list:
+        runList(operation, source + offset, target + offset) { [index] in run(program, index &+ 1, next, $0, $1) }
       case .when:
         let byte = source.load(fromByteOffset: offset, as: UInt8.self)
         if byte & UInt8(truncatingIfNeeded: operation.pointee.mask) == operation.pointee.value {
           index &+= 1
           continue
         }
-      case .enumeration: runEnumeration(operation, index, next, source + offset, target + offset)
+      case .enumeration: runEnumeration(program, operation, index, next, source + offset, target + offset)
       case .domainSubset:
         var rest = source.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
         var result: UInt64 = 0
         while rest != 0 {
-          let image = self.image(of: rest.trailingZeroBitCount, operation, index &+ 1, next)
+          let image = self.image(of: rest.trailingZeroBitCount, program, operation, index &+ 1, next)
           result |= 1 &<< UInt64(truncatingIfNeeded: image)
           rest &= rest &- 1
         }
@@ -142,11 +150,11 @@ struct Permuter {
         let size = Int(operation.pointee.size)
         for k in 0..<Int(operation.pointee.count) {
           let from = source + (offset + k * stride)
-          let to = target + (offset + image(of: k, operation, index + 1, middle) * stride)
+          let to = target + (offset + image(of: k, program, operation, index + 1, middle) * stride)
           to.copyMemory(from: from, byteCount: size)
-          run(middle, next, from, to)
+          run(program, middle, next, from, to)
         }
-      case .pooled: runPooled(operation, source + offset, target + offset)
+      case .pooled: runPooled(operation, source + offset, target + offset, isInState: program == ofState)
       case .plain: break
       }
 
@@ -157,7 +165,8 @@ struct Permuter {
   /// Permutes the elements of a pooled value, and writes the number of the result.
   @inline(never)
   private func runPooled(
-    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer,
+    isInState: Bool
   ) {
     let number = source.loadUnaligned(as: UInt64.self)
     guard number != 0 else { return }
@@ -169,7 +178,7 @@ struct Permuter {
 
     if let entries = content.entries(ofStride: elements.stride) {
       // The result is not remembered, because it may be a draft.
-      return target.storeBytes(of: image(of: entries, elements, key), as: UInt64.self)
+      return target.storeBytes(of: image(of: entries, elements, key, mayBeDraft: isInState), as: UInt64.self)
     }
     let image = image(of: content, elements)
     pooledImages?.remember(image, of: key)
@@ -177,7 +186,8 @@ struct Permuter {
   }
 
   private func image(
-    of entries: UnsafeBufferPointer<ce_place>, _ elements: SymmetryTables.ElementProgram, _ whole: PooledImages.Key
+    of entries: UnsafeBufferPointer<ce_place>, _ elements: SymmetryTables.ElementProgram, _ whole: PooledImages.Key,
+    mayBeDraft: Bool
   ) -> UInt64 {
     withUnsafeTemporaryAllocation(of: ce_place.self, capacity: Int(CE_MOST_LISTED)) { buffer in
       let places = buffer.baseAddress.unsafelyUnwrapped
@@ -187,7 +197,7 @@ struct Permuter {
       }
       if elements.isSorted { ce_sort_entries(places, entries.count, elements.stride) }
       return PooledContent(
-        entries: places, count: entries.count, stride: elements.stride, mayBeDraft: !isInPooledValue
+        entries: places, count: entries.count, stride: elements.stride, mayBeDraft: mayBeDraft
       ).number
     }
   }
@@ -221,15 +231,13 @@ struct Permuter {
   private func permute(
     element: UnsafeRawPointer, into image: UnsafeMutableRawPointer, _ elements: SymmetryTables.ElementProgram
   ) {
-    var inner = self
-    inner.program = elements.operations.baseAddress!
-    inner.isInPooledValue = true
     image.copyMemory(from: element, byteCount: elements.stride)
-    inner.run(0, elements.operations.count, element, image)
+    run(elements.operations.baseAddress!, 0, elements.operations.count, element, image)
   }
 
   private func runMap(
-    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ index: Int, _ next: Int, _ source: UnsafeRawPointer,
+    _ program: Program, _ operation: UnsafeMutablePointer<SymmetryOperation>, _ index: Int, _ next: Int,
+    _ source: UnsafeRawPointer,
     _ target: UnsafeMutableRawPointer
   ) {
     let images = images + Int(operation.pointee.base)
@@ -259,7 +267,7 @@ struct Permuter {
     }
 
     if next == index &+ 1 { return }
-    for k in 0..<count { run(index &+ 1, next, source + k &* stride, target + Int(images[k]) &* stride) }
+    for k in 0..<count { run(program, index &+ 1, next, source + k &* stride, target + Int(images[k]) &* stride) }
   }
 
   @inline(__always)
@@ -323,7 +331,8 @@ struct Permuter {
   }
 
   private func runEnumeration(
-    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ index: Int, _ next: Int, _ source: UnsafeRawPointer,
+    _ program: Program, _ operation: UnsafeMutablePointer<SymmetryOperation>, _ index: Int, _ next: Int,
+    _ source: UnsafeRawPointer,
     _ target: UnsafeMutableRawPointer
   ) {
     let (enumeration, size) = tables.enumerations[Int(operation.pointee.table)]
@@ -334,7 +343,7 @@ struct Permuter {
       enumeration.project(from.baseAddress!)
       withUnsafeTemporaryAllocation(byteCount: size, alignment: 16) { to in
         to.copyMemory(from: UnsafeRawBufferPointer(from))
-        run(index + 1, next, from.baseAddress!, to.baseAddress!)
+        run(program, index + 1, next, from.baseAddress!, to.baseAddress!)
         enumeration.inject(to.baseAddress!, tag)
         target.copyMemory(from: to.baseAddress!, byteCount: size)
       }
@@ -343,14 +352,14 @@ struct Permuter {
 
   /// Permutes the identities in a value, and returns the ordinal of the result.
   private func image(
-    of ordinal: Int, _ operation: UnsafeMutablePointer<SymmetryOperation>, _ first: Int, _ end: Int
+    of ordinal: Int, _ program: Program, _ operation: UnsafeMutablePointer<SymmetryOperation>, _ first: Int, _ end: Int
   ) -> Int {
     let table = tables.domains[Int(operation.pointee.table)]
     guard ordinal < table.domain.count else { return ordinal }
     let value = table.bytes + ordinal * table.stride
     return withUnsafeTemporaryAllocation(byteCount: table.stride, alignment: 16) { copy in
       copy.copyMemory(from: UnsafeRawBufferPointer(start: value, count: table.stride))
-      run(first, end, value, copy.baseAddress!)
+      run(program, first, end, value, copy.baseAddress!)
       return table.domain.ordinal(copy.baseAddress!)
     }
   }

@@ -4,7 +4,20 @@ import DistCheckRuntime
 /// Remembers the results of permuting pooled values, and the entries of listed ones. A replica or a message occurs in
 /// many states, so it is seldom permuted twice.
 struct PooledImages {
-  private static var count: Int { 1 << 14 }
+  private typealias Entry = (key: Key, image: UInt64)
+
+  /// A new result replaces the one in its slot. The table grows while that happens often.
+  private struct Table {
+    var entries: UnsafeMutableBufferPointer<Entry>
+    var additions: Int = 0
+
+    init(count: Int) {
+      entries = .allocate(capacity: count)
+      entries.initialize(repeating: (Key(), 0))
+    }
+  }
+
+  private static var maxCount: Int { 1 << 18 }
 
   /// What is permuted, and how.
   struct Key: Equatable {
@@ -16,13 +29,17 @@ struct PooledImages {
     var type: Int32 = 0
   }
 
-  private let entries: UnsafeMutablePointer<(key: Key, image: UInt64)>
+  private let table: UnsafeMutablePointer<Table>
 
   /// Returns nil if no pooled value has identities, or if a permutation does not fit into a key.
-  init?(_ symmetry: Symmetry, in memory: ScratchMemory) {
+  init?(_ symmetry: Symmetry) {
     guard !symmetry.tables.pooled.isEmpty, symmetry.identityCount <= 16 else { return nil }
-    entries = memory.allocate(Self.count)
-    entries.initialize(repeating: (Key(), 0), count: Self.count)
+    table = .filled(with: Table(count: 1 << 10))
+  }
+
+  func deallocate() {
+    table.pointee.entries.deallocate()
+    table.deallocate()
   }
 
   @inline(__always)
@@ -33,8 +50,9 @@ struct PooledImages {
   }
 
   @inline(__always)
-  private func entry(for key: Key) -> UnsafeMutablePointer<(key: Key, image: UInt64)> {
-    entries + slot(hash: mix(mix(Int(key.type).word, key.permutation), key.original), of: Self.count)
+  private func entry(for key: Key) -> UnsafeMutablePointer<Entry> {
+    let hash = mix(mix(Int(key.type).word, key.permutation), key.original)
+    return table.pointee.entries.baseAddress.unsafelyUnwrapped + slot(hash: hash, of: table.pointee.entries.count)
   }
 
   @inline(__always)
@@ -43,5 +61,18 @@ struct PooledImages {
     return entry.pointee.key == key ? entry.pointee.image : nil
   }
 
-  func remember(_ image: UInt64, of key: Key) { entry(for: key).pointee = (key, image) }
+  func remember(_ image: UInt64, of key: Key) {
+    table.pointee.additions += 1
+    if table.pointee.additions > 2 * table.pointee.entries.count && table.pointee.entries.count < Self.maxCount {
+      grow()
+    }
+    entry(for: key).pointee = (key, image)
+  }
+
+  private func grow() {
+    let old = table.pointee.entries
+    table.pointee = Table(count: 2 * old.count)
+    for known in old where known.key.original != 0 { entry(for: known.key).pointee = known }
+    old.deallocate()
+  }
 }

@@ -67,18 +67,36 @@ package struct EnumMetadata {
     }
     self.cases = cases
 
-    // The value witness table: eight functions, size, stride, flags, and for enums three more functions.
-    let witnesses = metadata.load(fromByteOffset: -8, as: UnsafeRawPointer.self)
-    typealias Tag = @convention(c) (UnsafeRawPointer, UnsafeRawPointer) -> UInt32
-    typealias Project = @convention(c) (UnsafeMutableRawPointer, UnsafeRawPointer) -> Void
-    typealias Inject = @convention(c) (UnsafeMutableRawPointer, UInt32, UnsafeRawPointer) -> Void
-    let getTag = unsafeBitCast((witnesses + 88).load(as: UnsafeRawPointer.self), to: Tag.self)
-    let projectData = unsafeBitCast((witnesses + 96).load(as: UnsafeRawPointer.self), to: Project.self)
-    let injectTag = unsafeBitCast((witnesses + 104).load(as: UnsafeRawPointer.self), to: Inject.self)
-    tag = { Int(getTag($0, metadata)) }
-    project = { projectData($0, metadata) }
-    inject = { injectTag($0, UInt32($1), metadata) }
+    let witnesses = EnumWitnesses(of: type)
+    tag = witnesses.tag
+    project = witnesses.project
+    inject = witnesses.inject
   }
+}
+
+/// The functions of `EnumMetadata`, in a form that needs no reference counting.
+package struct EnumWitnesses {
+  private let type: UnsafeRawPointer
+  private let getTag: @convention(c) (UnsafeRawPointer, UnsafeRawPointer) -> UInt32
+  private let projectData: @convention(c) (UnsafeMutableRawPointer, UnsafeRawPointer) -> Void
+  private let injectTag: @convention(c) (UnsafeMutableRawPointer, UInt32, UnsafeRawPointer) -> Void
+
+  /// - Parameter enumeration: An enum.
+  package init(of enumeration: Any.Type) {
+    type = metadata(of: enumeration)
+    // The value witness table: eight functions, size, stride, flags, and for enums three more functions.
+    let table = type.load(fromByteOffset: -8, as: UnsafeRawPointer.self)
+    func function<Function>(at offset: Int) -> Function {
+      unsafeBitCast(table.load(fromByteOffset: offset, as: UnsafeRawPointer.self), to: Function.self)
+    }
+    getTag = function(at: 88)
+    projectData = function(at: 96)
+    injectTag = function(at: 104)
+  }
+
+  package func tag(_ value: UnsafeRawPointer) -> Int { Int(getTag(value, type)) }
+  package func project(_ value: UnsafeMutableRawPointer) { projectData(value, type) }
+  package func inject(_ value: UnsafeMutableRawPointer, _ tag: Int) { injectTag(value, UInt32(tag), type) }
 }
 
 private func relative(_ field: UnsafeRawPointer) -> UnsafeRawPointer { field + Int(field.load(as: Int32.self)) }

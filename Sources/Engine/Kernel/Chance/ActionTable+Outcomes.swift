@@ -162,6 +162,7 @@ extension ActionTable {
     var action = self
     action.outcomes = table
     action.identity = table.identity
+    action.hasFixedArguments = false
     action.expand = { table.expand($0, $1, $2, $3) }
     action.instanceCount = { instanceCount($0) << table.bits(in: $0) }
     action.arguments = { state, ordinal in

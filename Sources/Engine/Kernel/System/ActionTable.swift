@@ -44,6 +44,8 @@ public struct ActionTable {
   @usableFromInline package var lossOffset: Int?
   /// Whether the action lists and sorts the values of its `each:` parameters in every state.
   @usableFromInline package var listsChoices: Bool = false
+  /// Whether an ordinal has the same arguments in every state, although `identity` gives them as bytes.
+  package var hasFixedArguments: Bool = false
   /// Identifies the action's instances across states.
   public var identity: InstanceIdentity
   /// Returns the reason why the action cannot be explored, or nil if it can.

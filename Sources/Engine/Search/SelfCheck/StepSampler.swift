@@ -21,7 +21,9 @@ final class StepSampler: WorkerFeature {
     self.workspace = workspace
     sample = workspace.sample
     stateWords = workspace.packing.stateWords
-    fixedOrdinals = .copying(workspace.system.actions.map { if case .ordinals = $0.identity { .max } else { 0 } })
+    fixedOrdinals = .copying(
+      workspace.system.actions.map { if case .ordinals = $0.identity { .max } else { $0.hasFixedArguments ? .max : 0 } }
+    )
     closedOrdinals = .filled(with: 0, count: workspace.system.actions.count)
     scan = SuccessorScan(workspace.system)
   }

@@ -165,9 +165,14 @@ struct TreeCoder {
       }
     }
 
-    findChangedWords(count, orphans: orphans, scratch)
-    for leaf in 0..<shape.leafCount {
-      let field = shape.field(of: leaf)
+    @inline(__always)
+    func noteChange(of node: Int, in states: UInt64) {
+      scratch.changedNodes[node] = states
+      scratch.waitingPairs[shape.parents[node] &>> 6] |= 1 &<< UInt64(truncatingIfNeeded: shape.parents[node])
+    }
+
+    @inline(__always)
+    func visit(_ leaf: Int, _ field: TreeShape.BitField) {
       var changed = orphans
       for state in (scratch.changedWords[field.word] | scratch.changedWords[field.word &+ ce_one_if(field.spans)]).bits
       {
@@ -175,13 +180,33 @@ struct TreeCoder {
         changed |= Self.set(state, if: value != field.value(in: states[state].source))
         scratch.ids(of: leaf)[state] = UInt32(truncatingIfNeeded: value)
       }
-      scratch.changedNodes[leaf] = changed
-      if !field.isDirect && changed != 0 { number(leaf) { (field.value(in: states[$0].packed), true) } }
+      guard changed != 0 else { return }
+      noteChange(of: leaf, in: changed)
+      if !field.isDirect { number(leaf) { (field.value(in: states[$0].packed), true) } }
     }
 
-    for node in shape.pairs {
-      scratch.changedNodes[node.node] = scratch.changedNodes[node.left] | scratch.changedNodes[node.right]
-      if scratch.changedNodes[node.node] != 0 { number(node.node) { pair(node.left, node.right, in: $0) } }
+    // A large state has hundreds of nodes, and the steps from one state change few of them.
+    findChangedWords(count, orphans: orphans, scratch)
+    scratch.changedNodes.update(repeating: 0, count: shape.nodeCount)
+    scratch.waitingPairs.update(repeating: 0, count: shape.pairs.count &>> 6 &+ 1)
+    var leaf = 0
+    for word in 0..<shape.width where scratch.changedWords[word] != 0 {
+      leaf = max(leaf, shape.firstLeaves[word])
+      while leaf < shape.leafCount, case let field = shape.field(of: leaf), field.word <= word {
+        visit(leaf, field)
+        leaf &+= 1
+      }
+    }
+
+    // A pair comes after its children.
+    for word in 0...shape.pairs.count &>> 6 {
+      while case let waiting = scratch.waitingPairs[word], waiting != 0 {
+        scratch.waitingPairs[word] = waiting & (waiting &- 1)
+        guard case let index = word &<< 6 &+ waiting.trailingZeroBitCount, index < shape.pairs.count else { break }
+        let node = shape.pairs[index]
+        noteChange(of: node.node, in: scratch.changedNodes[node.left] | scratch.changedNodes[node.right])
+        number(node.node) { pair(node.left, node.right, in: $0) }
+      }
     }
 
     for state in 0..<count {

@@ -17,6 +17,8 @@ struct TreeScratch {
   /// For each word and each node, the set of states that differ from their sources there.
   let changedWords: UnsafeMutablePointer<UInt64>
   let changedNodes: UnsafeMutablePointer<UInt64>
+  /// A bit for each pair that has a changed child, and has not been numbered yet.
+  let waitingPairs: UnsafeMutablePointer<UInt64>
   /// The states for which the current node has to be looked up, each with the node's value.
   let missed: UnsafeMutablePointer<(index: Int, value: UInt64)>
   private let ids: UnsafeMutablePointer<UInt32>
@@ -26,6 +28,7 @@ struct TreeScratch {
     states = memory.allocate(Self.capacity)
     changedWords = memory.allocate(memoWidth)
     changedNodes = memory.allocate(memoWidth)
+    waitingPairs = memory.allocate(memoWidth / 64 + 1)
     missed = memory.allocate(Self.capacity)
     ids = memory.allocate(Self.capacity * memoWidth)
   }

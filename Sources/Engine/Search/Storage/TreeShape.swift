@@ -43,6 +43,10 @@ struct TreeShape {
   private let leafMemory: UnsafeMutablePointer<BitField>
   let pairs: UnsafeBufferPointer<Pair>
   let root: (left: Int, right: Int)
+  /// For each node, the index in `pairs` of its parent, which is `pairs.count` for the root.
+  let parents: UnsafeMutableBufferPointer<Int>
+  /// For each word, the first leaf that has bits in it or after it.
+  let firstLeaves: UnsafeMutableBufferPointer<Int>
   /// The split points in preorder: first the root, then the left subtree, then the right subtree.
   var splitPoints: [Int] { Array(splitPointMemory) }
   /// The split points are kept in a buffer to avoid reference counting, because every worker copies the shape for every
@@ -107,6 +111,14 @@ struct TreeShape {
     nodeCount = leaves.count + pairs.count
     leafMemory = memory.copy(of: leaves.map { BitField($0) }).baseAddress!
     self.pairs = UnsafeBufferPointer(memory.copy(of: pairs))
+
+    parents = memory.copy(of: Array(repeating: pairs.count, count: nodeCount))
+    for (index, pair) in pairs.enumerated() {
+      parents[pair.left] = index
+      parents[pair.right] = index
+    }
+    firstLeaves = memory.copy(
+      of: (0..<width).map { word in leaves.indices.bisect { leaves[$0].upperBound > 64 * word } })
   }
 
   func deallocate() { memory.deallocate() }

@@ -66,6 +66,8 @@ package final class StepCacheWorker {
   /// `parts` does not retain the closures of these checks.
   private let checks: PropertyChecks
   private let memory: ScratchMemory = ScratchMemory()
+  /// Reading it from the system would copy the whole system.
+  private let packing: Packing
   private let maxBytes: Int
   private let smallestCapacity: Int
   private unowned(unsafe) let sample: StepSample
@@ -89,6 +91,7 @@ package final class StepCacheWorker {
     let system = cache.system
     self.cache = cache
     self.maxBytes = maxBytes
+    packing = system.packing
     checks = PropertyChecks(system)
     parts = CompiledParts(system, checks, in: memory)
     coder = ContentCoder(cache.numbers, stateWords: system.layout.words, in: memory)
@@ -125,7 +128,7 @@ package final class StepCacheWorker {
 
   /// Returns nil if a part of the state has no number.
   package func key(of packed: UnsafePointer<UInt64>) -> UInt64? {
-    cache.system.packing.unpack(packed, into: scratch)
+    packing.unpack(packed, into: scratch)
     guard let content = coder.content(of: scratch, listAt: scratchList),
       let list = coder.numbers.list(content.list)
     else { return nil }
@@ -134,7 +137,7 @@ package final class StepCacheWorker {
 
   package func restore(_ key: UInt64, into packed: UnsafeMutablePointer<UInt64>) {
     coder.write(coder.content(of: key), to: scratch)
-    cache.system.packing.pack(scratch, into: packed)
+    packing.pack(scratch, into: packed)
   }
 
   // MARK: Successors

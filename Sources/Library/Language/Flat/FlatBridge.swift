@@ -17,7 +17,7 @@ struct FlatBridge {
 
   @inline(__always)
   func evaluate<Result>(_ image: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Result) -> Result {
-    codec.withFlatState(of: image, begin(), body)
+    body(codec.flatState(of: image, begin()))
   }
 
   @inline(__always)
@@ -38,9 +38,7 @@ struct FlatBridge {
   {
     { before, after in
       let cache = begin()
-      return codec.withFlatState(of: before, cache) { before in
-        codec.withFlatState(of: after, cache) { function(before, $0) }
-      }
+      return function(codec.flatState(of: before, cache), codec.flatState(of: after, cache, isOnly: false))
     }
   }
 
@@ -48,7 +46,7 @@ struct FlatBridge {
     { image, buffer, first, limit in
       let cache = begin()
       let room = buffer.pointee.room
-      let next = codec.withFlatState(of: image, cache) { codec.run(expand, on: $0, image, buffer, first, limit, cache) }
+      let next = codec.run(expand, on: codec.flatState(of: image, cache), image, buffer, first, limit, cache)
       if buffer.pointee.room < room { usage._withUnsafeGuaranteedRef { $0.collect() } }
       return next
     }

@@ -41,11 +41,13 @@ struct FlatCache {
   let elements: Memo = Memo(count: 1 << 14)
   /// The number for a set that is a mask.
   let masks: Memo = Memo(count: 1 << 9)
+  var lastState: LastState = LastState()
   private let memory: UnsafeMutableRawPointer = .allocate(byteCount: fieldBytes, alignment: 16)
   private var usedBytes: Int = 0
 
   func deallocate() {
     for memo in [fields, elements, masks] { memo.deallocate() }
+    lastState.deallocate()
     memory.deallocate()
   }
 
@@ -54,6 +56,7 @@ struct FlatCache {
   mutating func makeRoom() {
     guard usedBytes > Self.fieldBytes / 8 * 7 else { return }
     fields.removeAll()
+    lastState.forget()
     usedBytes = 0
   }
 
@@ -67,6 +70,7 @@ struct FlatCache {
 
   mutating func removeAll() {
     for memo in [fields, elements, masks] { memo.removeAll() }
+    lastState.forget()
     usedBytes = 0
   }
 }

@@ -6,13 +6,12 @@ import DistCheckSystem
 /// trivial values has to use the images of such values instead.
 @usableFromInline
 enum Handles {
-  private enum Key<T> {}
-
   /// Whether a trivial type has a flat collection in it.
   @usableFromInline @inline(never)
-  static func occur<T>(in type: T.Type) -> Bool {
+  static func occur(in type: Any.Type) -> Bool {
     guard FlatCode.isLinked else { return false }
-    let key = unsafeBitCast(Key<T>.self, to: UnsafeRawPointer.self)
+    // The address of the type itself is the key for its unused bytes. No type has an odd address.
+    let key = unsafeBitCast(type, to: UnsafeRawPointer.self) + 1
     if let entry = ce_find_type(key) { return entry.pointee.blanks != nil }
 
     let occur = (try? Layout.of(type))?.holdsFlatCollections ?? false

@@ -17,7 +17,7 @@ struct CaseMatcher<Message: ValueMessage, Value, Payload> {
 
   @inlinable @inline(__always)
   func matches(_ value: Value) -> Bool {
-    guard Self.isPlain else { return withImage(of: value) { pooled.unsafelyUnwrapped.pointee.matches($0) } }
+    guard Self.isPlain else { return withMemory(of: value) { pooled.unsafelyUnwrapped.pointee.matches($0) } }
     return withMemory(of: value) { bytes in
       for test in tests where !test.passes(bytes) { return false }
       return true
@@ -26,7 +26,7 @@ struct CaseMatcher<Message: ValueMessage, Value, Payload> {
 
   @inlinable @inline(__always)
   func payload(of value: Value) -> Payload {
-    guard Self.isPlain else { return withImage(of: value) { Images.loadPooled(PooledCase.payload(of: $0)) } }
+    guard Self.isPlain else { return pooledPayload(of: value) }
     return withUnsafeTemporaryAllocation(of: Payload.self, capacity: 1) { payload in
       let target = UnsafeMutableRawPointer(payload.baseAddress.unsafelyUnwrapped)
       withMemory(of: value) { source in
@@ -36,6 +36,20 @@ struct CaseMatcher<Message: ValueMessage, Value, Payload> {
         }
       }
       return payload.baseAddress.unsafelyUnwrapped.pointee
+    }
+  }
+
+  @inlinable
+  func pooledPayload(of value: Value) -> Payload {
+    let pooled = pooled.unsafelyUnwrapped
+    guard pooled.pointee.isDirect else { return withImage(of: value) { Images.loadPooled(PooledCase.payload(of: $0)) } }
+    return withUnsafeTemporaryAllocation(byteCount: MemoryLayout<Value>.size, alignment: 16) { buffer in
+      withMemory(of: value) { source in
+        let copy = buffer.baseAddress.unsafelyUnwrapped
+        copy.copyMemory(from: source, byteCount: MemoryLayout<Value>.size)
+        pooled.pointee.project(copy)
+        return copy.load(as: Payload.self)
+      }
     }
   }
 

@@ -24,7 +24,11 @@ struct ConstantChoices<Element> {
 
   /// Describes the parameter whose value changes after every `period` instances.
   @usableFromInline @inline(never)
-  func parameter(period: Int) -> ChosenParameter { ChosenParameter { _, ordinal in self[ordinal / period] } }
+  func parameter(period: Int) -> ChosenParameter {
+    var parameter = ChosenParameter { _, ordinal in self[ordinal / period] }
+    parameter.isConstant = true
+    return parameter
+  }
 }
 
 extension Finite {
@@ -81,17 +85,10 @@ func rankByContent(
 ) {
   let cache = ValueCache.current
   withKeys(of: elements, count: count, cache.codec(of: type), cache) { keys, keySize in
-    func precedes(_ left: Int, _ right: Int) -> Bool {
-      func word(of key: Int, at offset: Int) -> UInt64 {
-        keys.load(fromByteOffset: key &* keySize &+ offset, as: UInt64.self)
-      }
-      var offset = keySize &- 8
-      while offset > 0 && word(of: left, at: offset) == word(of: right, at: offset) { offset &-= 8 }
-      return word(of: left, at: offset) < word(of: right, at: offset)
-    }
-
     guard positions.count - start > 4 else {
-      for index in start..<positions.count { positions[index] = (0..<count).count { precedes($0, positions[index]) } }
+      for index in start..<positions.count {
+        positions[index] = rank(of: positions[index], among: keys, count: count, size: keySize)
+      }
       return
     }
     ce_sort_elements(keys, count, keySize)
@@ -99,6 +96,32 @@ func rankByContent(
       for rank in 0..<count { ranks[keys.load(fromByteOffset: rank * keySize, as: Int.self)] = rank }
       for index in start..<positions.count { positions[index] = ranks[positions[index]] }
     }
+  }
+}
+
+/// The position of the element that `sortedByContent` would put at an index.
+@usableFromInline @inline(never)
+func position(ofRank wanted: Int, among elements: UnsafeRawPointer, count: Int, _ type: Any.Type) -> Int {
+  let cache = ValueCache.current
+  var found = 0
+  withKeys(of: elements, count: count, cache.codec(of: type), cache) { keys, keySize in
+    guard count > 8 else {
+      while rank(of: found, among: keys, count: count, size: keySize) != wanted { found += 1 }
+      return
+    }
+    ce_sort_elements(keys, count, keySize)
+    found = keys.load(fromByteOffset: wanted * keySize, as: Int.self)
+  }
+  return found
+}
+
+/// The number of keys that precede one of them.
+private func rank(of position: Int, among keys: UnsafeRawPointer, count: Int, size: Int) -> Int {
+  func word(of key: Int, at offset: Int) -> UInt64 { keys.load(fromByteOffset: key &* size &+ offset, as: UInt64.self) }
+  return (0..<count).count { other in
+    var offset = size &- 8
+    while offset > 0 && word(of: other, at: offset) == word(of: position, at: offset) { offset &-= 8 }
+    return word(of: other, at: offset) < word(of: position, at: offset)
   }
 }
 
@@ -125,6 +148,8 @@ struct ChosenParameter {
   let type: Any.Type
   let describe: (UnsafeRawPointer, Int) -> Value?
   let write: (UnsafeRawPointer, Int, UnsafeMutableRawPointer) -> Int
+  /// Whether the argument depends only on the ordinal.
+  var isConstant: Bool = false
 
   /// - Parameter value: Returns the argument of an instance in a state, or nil if there is no such instance.
   @usableFromInline @inline(never)
@@ -164,6 +189,7 @@ extension ActionTable {
       identity: .bytes(parameters: parameters.count, limit: limit) { state, ordinal, index, bytes in
         parameters[index].write(state, ordinal, bytes)
       }, parameterTypes: parameters.map(\.type), flaw: { parameters.lazy.compactMap(\.flaw).first })
+    hasFixedArguments = parameters.allSatisfy(\.isConstant)
     self = markingCrashes(among: parameters)
   }
 }

@@ -24,7 +24,10 @@ extension InstanceLoop {
       sortedByContent(list(elements(source.assumingMemoryBound(to: State.self), owner)))
     }
     func count(_ all: [[Elements.Element]]) -> Int { instances(owners, all.reduce(0) { max($0, $1.count) }) }
-    let chosen = describing { source, k in choices(source, k % owners).dropFirst(k / owners).first }
+    let chosen = describing { source, k in
+      guard isCollection else { return choices(source, k % owners).dropFirst(k / owners).first }
+      return element(ofRank: k / owners, among: elements(source.assumingMemoryBound(to: State.self), k % owners))
+    }
 
     var table = ActionTable(
       name, file, line, fairness, fault, choosing: ownerParameters + chosen,
@@ -93,14 +96,33 @@ extension InstanceLoop {
 /// Replaces positions in a collection by the ranks that `sortedByContent` gives their elements.
 @inlinable
 func rankByContent<Elements: Sequence>(_ positions: inout [Int], from start: Int, among all: Elements, count: Int) {
+  withCopies(of: all, count: count) {
+    rankByContent(&positions, from: start, among: $0.baseAddress!, count: $0.count, Elements.Element.self)
+  }
+}
+
+/// The element of a collection that `sortedByContent` would put at an index, if there is one.
+@inlinable
+func element<Elements: Sequence>(ofRank rank: Int, among all: Elements) -> Elements.Element? {
+  withCopies(of: all, count: all.count { _ in true }) { copies in
+    guard rank < copies.count else { return nil }
+    if copies.count == 1 { return copies[0] }
+    return copies[position(ofRank: rank, among: copies.baseAddress!, count: copies.count, Elements.Element.self)]
+  }
+}
+
+@inlinable @inline(__always)
+func withCopies<Elements: Sequence, Result>(
+  of all: Elements, count: Int, _ body: (UnsafeBufferPointer<Elements.Element>) -> Result
+) -> Result {
   withUnsafeTemporaryAllocation(of: Elements.Element.self, capacity: count) { copies in
     var index = 0
     for element in all where index < count {
       copies.initializeElement(at: index, to: element)
       index &+= 1
     }
-    rankByContent(&positions, from: start, among: copies.baseAddress!, count: index, Elements.Element.self)
-    copies.baseAddress!.deinitialize(count: index)
+    defer { copies.baseAddress?.deinitialize(count: index) }
+    return body(UnsafeBufferPointer(start: copies.baseAddress, count: index))
   }
 }
 

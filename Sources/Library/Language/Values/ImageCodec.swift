@@ -190,15 +190,21 @@ package struct ImageCodec {
     }
   }
 
-  /// Like `withValue`, for a state of flat code. The thread must have begun the evaluation.
+  /// Decodes a state of flat code, which lasts until the thread begins another evaluation.
+  ///
+  /// - Parameter isOnly: False if the evaluation has decoded another state already.
   @inline(__always)
-  func withFlatState<Result>(of image: UnsafeRawPointer, _ cache: ValueCache, _ body: (UnsafeRawPointer) -> Result)
-    -> Result
-  {
-    withScratch(size) { state in
-      borrow(flatState: image, into: state, cache)
-      return body(state)
-    }
+  func flatState(of image: UnsafeRawPointer, _ cache: ValueCache, isOnly: Bool = true) -> UnsafeRawPointer {
+    let flat = cache.flat
+    if let known = flat.pointee.lastState.state(for: image, self) { return known }
+
+    let room = (size &+ 16) & ~15
+    let kept = isOnly ? flat.pointee.lastState.room(for: image, size: room) : nil
+    // Swift would put a temporary allocation of more than 1 KB on the heap.
+    let state: UnsafeMutableRawPointer = kept ?? ce_allocate(room)
+    borrow(flatState: image, into: state, cache)
+    if kept != nil { flat.pointee.lastState.keep(image, self) }
+    return UnsafeRawPointer(state)
   }
 
   private func borrow(flatState image: UnsafeRawPointer, into state: UnsafeMutableRawPointer, _ cache: ValueCache) {

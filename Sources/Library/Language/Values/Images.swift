@@ -1,4 +1,5 @@
 import DistCheckKernel
+import DistCheckSystem
 
 /// Lets generic library code work on the encoded form (the *image*) of a value that contains references. Callers test
 /// `_isPOD` first, so the optimiser removes these calls for bounded types.
@@ -18,6 +19,8 @@ enum Images {
       codec.writeCanonicalImage(of: left, to: first, .current)
       codec.writeCanonicalImage(of: right, to: second, .current)
 
+      // This is the order of `precedesInContainers`.
+      if codec.size > 8 { return Int(memcmp(first, second, codec.size).signum()) }
       if haveSameBytes(first, second, count: codec.size) { return 0 }
       let bytes = UnsafeRawBufferPointer(start: first, count: codec.size)
       return bytes.precedesInContainers(UnsafeRawBufferPointer(start: second, count: codec.size)) ? -1 : 1
@@ -33,8 +36,18 @@ enum Images {
     codec.initialize(value, from: value, .current)
   }
 
+  @inlinable
+  static func loadPooled<T>(_ image: UnsafeRawPointer) -> T {
+    withUnsafeTemporaryAllocation(of: T.self, capacity: 1) { value in
+      initialize(value.baseAddress.unsafelyUnwrapped, T.self, from: image)
+      return value.moveElement(from: 0)
+    }
+  }
+
   @usableFromInline @inline(never)
-  static func loadPooled<T>(_ image: UnsafeRawPointer) -> T { ImageCodec.of(T.self).load(from: image) }
+  static func initialize(_ value: UnsafeMutableRawPointer, _ type: Any.Type, from image: UnsafeRawPointer) {
+    ImageCodec.of(type).initialize(value, from: image, .current)
+  }
 }
 
 @inlinable @inline(__always)

@@ -1,18 +1,30 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Matches the encoded form of a pooled value against an enum case or a specific value.
+/// Matches a value that has pooled fields against an enum case or a specific value.
 @usableFromInline
 struct PooledCase {
   private enum Test {
-    case tag(UInt64)
+    /// The index of a case.
+    case tag(Int, EnumWitnesses)
     case image(UnsafeBufferPointer<UInt8>)
   }
 
+  private let type: Any.Type
   private let test: Test
+  /// Whether the case's payload is in the value itself, and not in a box.
+  @usableFromInline var isDirect: Bool = false
 
   init<Value>(equalTo value: Value) {
-    test = .image(.init(lasting: withMemory(of: value) { ImageCodec.of(Value.self).canonicalImage(of: $0) }))
+    type = Value.self
+    let codec = ImageCodec.of(Value.self)
+    if case .cases? = (try? Layout.of(Value.self))?.pooled?.form,
+      let content = withImage(of: value, { PooledContent(at: $0) }), content.size == 0
+    {
+      test = .tag(Int(content.tag) - 1, EnumWitnesses(of: Value.self))
+    } else {
+      test = .image(.init(lasting: withMemory(of: value) { codec.canonicalImage(of: $0) }))
+    }
   }
 
   /// Finds the case by calling its constructor with a made-up payload. Returns nil for any other function.
@@ -30,7 +42,10 @@ struct PooledCase {
       Self.parts(of: declared).elementsEqual(Self.parts(of: Payload.self), by: ==),
       haveSameBytes(content.bytes, payload, count: codec.size)
     else { return nil }
-    test = .tag(content.tag)
+    let index = Int(content.tag) - 1
+    type = Value.self
+    test = .tag(index, EnumWitnesses(of: Value.self))
+    isDirect = (try? EnumMetadata(Value.self, allowsIndirectCases: true))?.indirectCases.contains(index) == false
   }
 
   /// The types of the values in a payload, whatever their labels are.
@@ -39,12 +54,20 @@ struct PooledCase {
   }
 
   @usableFromInline
-  func matches(_ image: UnsafeRawPointer) -> Bool {
+  func matches(_ value: UnsafeRawPointer) -> Bool {
     switch test {
-    case .tag(let tag): PooledContent(at: image)?.tag == tag
-    case .image(let bytes): haveSameBytes(image, bytes.baseAddress!, count: bytes.count)
+    case .tag(let tag, let witnesses): witnesses.tag(value) == tag
+    case .image(let bytes):
+      withScratch(bytes.count) { image in
+        Images.write(value, type, to: image)
+        return haveSameBytes(image, bytes.baseAddress!, count: bytes.count)
+      }
     }
   }
+
+  /// Turns a bitwise copy of a value of a direct case into its payload.
+  @usableFromInline
+  func project(_ copy: UnsafeMutableRawPointer) { if case .tag(_, let witnesses) = test { witnesses.project(copy) } }
 
   @usableFromInline
   static func payload(of image: UnsafeRawPointer) -> UnsafeRawPointer { PooledContent(at: image)!.bytes }

@@ -203,7 +203,7 @@ struct StateBridge {
     if let actor = action.actor {
       adapted.actor = { image, ordinal, arguments in codec.withValue(of: image) { actor($0, ordinal, arguments) } }
     }
-    if case .bytes(let parameters, let limit, let write) = action.identity {
+    if case .bytes(let parameters, let limit, let write) = action.identity, !action.hasFixedArguments {
       adapted.identity = .bytes(parameters: parameters, limit: limit) {
         [flat, isFlat] image, ordinal, parameter, bytes in
         if isFlat { return flat.evaluate(image) { write($0, ordinal, parameter, bytes) } }
