@@ -102,5 +102,12 @@ public struct FlatIndex: Comparable, Hashable, Sendable {
 /// The messages are those of the standard library, so that a report does not depend on the build.
 @inlinable @inline(__always)
 func require(_ condition: Bool, _ message: StaticString) {
-  if _slowPath(!condition) { specificationFailure(message) }
+  guard _slowPath(!condition) else { return }
+  fail(message)
+  // The optimiser merges calls that never return, and the merged call has no line. It keeps traps apart.
+  preconditionFailure()
 }
+
+/// Never returns, but its callers must not know that.
+@usableFromInline @inline(never) @_semantics("optimize.no.crossmodule")
+func fail(_ message: StaticString) { specificationFailure(message) }

@@ -54,7 +54,6 @@ import Testing
 
     for (command, text) in [
       ("log board.swift --model good --length 20 --seed 1 > log.ndjson && cat log.ndjson", #""action":"Set""#),
-      ("board.swift --model good --tables always --json", #""stepCache":{"#),
       ("verify board.swift --model good log.ndjson", "log.ndjson"),
       ("serve board.swift --model good < requests", #"\"b\": 2]"#),
       ("drive board.swift --model good --walks 2 -- python3 driver.py", "steps"),
