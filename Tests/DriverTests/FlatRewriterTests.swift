@@ -41,7 +41,8 @@ import Testing
   func leavesAlone(source: String) { #expect(rewritten(source) == source) }
 
   @Test(arguments: [
-    ("import Foundation", "imports Foundation"), ("static func == (a: Self, b: Self) -> Bool", "its own =="),
+    ("import Collections", "imports Collections"), ("import Foundation\nlet a = Data()", "uses Data"),
+    ("static func == (a: Self, b: Self) -> Bool", "its own =="),
     ("func hash(into hasher: inout Hasher)", "uses Hasher"), ("x as? [Int]", "tests the type"),
     ("var e: any Error", "existential"), ("var nodes = Processes<Int>()", "uses Processes"),
     ("extension Array { var last: Int { 0 } }", "overloads a member"), ("a.randomElement()", "uses randomElement"),
@@ -50,9 +51,17 @@ import Testing
   ])
   func refuses(source: String, reason: String) { #expect(obstacle(source)?.contains(reason) == true) }
 
+  @Test func aStringThatNamesATypeHasALine() {
+    let source = "let a = 1\nlet b = \"\\(type(of: a))\"\nlet c = 3"
+    let code = SourceTokens(source)
+    #expect(FlatVocabulary(source, code, DeclaredNames(in: [code])).obstacle?.index.map(code.line) == 2)
+  }
+
   @Test func acceptsWhatTheFileDeclares() {
     let source = """
       import DistCheckSwift
+      import Foundation
+      struct Clock: ExpressibleByDictionaryLiteral {}
       extension Set { var pairs: [Set] { [] } }
       enum Role { case Leader, Follower }
       struct Box<Item: Hashable> { let N = 1, M = 2; var role = Role.Follower, item: Item }

@@ -44,6 +44,12 @@ import Testing
     all.append(
       Operation({ c, a in c[a.range].filter { $0 < a.element } }, { c, a in c[a.range].filter { $0 < a.element } }))
     all.append(Operation({ c, a in c.prefix(a.index) }, { c, a in c.prefix(a.index) }))
+    all.append(Operation({ c, a in c = c.suffix(a.index) }, { c, a in c = c.suffix(a.index) }))
+    all.append(Operation({ c, a in c = c.dropLast(a.index) }, { c, a in c = c.dropLast(a.index) }))
+    all.append(Operation({ c, a in c = c.prefix { $0 < a.element } }, { c, a in c = c.prefix { $0 < a.element } }))
+    all.append(Operation({ c, a in c.suffix(a.index).startIndex }, { c, a in c.suffix(a.index).startIndex }))
+    all.append(Operation({ c, _ in (c.dropLast() + c).indices }, { c, _ in (c.dropLast() + c).indices }))
+    all.append(Operation({ c, _ in (c.suffix(2) + c).indices }, { c, _ in (c.suffix(2) + c).indices }))
     all.append(Operation({ c, a in c.dropFirst(a.index).startIndex }, { c, a in c.dropFirst(a.index).startIndex }))
     all.append(Operation({ c, a in c.swapAt(a.index, 0) }, { c, a in c.swapAt(a.index, 0) }))
     all.append(Operation({ c, _ in c.sort() }, { c, _ in c.sort() }))

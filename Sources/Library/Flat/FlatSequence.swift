@@ -47,6 +47,30 @@ extension FlatSequence {
     reversed.reverse()
     return reversed
   }
+
+  // Swift has versions of these that return an array if the context asks for one, as in `log = log.suffix(2)`.
+
+  @inlinable @_disfavoredOverload
+  public func suffix(_ count: Int) -> FlatArray<Element> {
+    require(count >= 0, "Can't take a suffix of negative length from a sequence")
+    return FlatArray(FlatArray(self)[...].suffix(count) as FlatSlice)
+  }
+
+  @inlinable @_disfavoredOverload
+  public func dropLast(_ count: Int = 1) -> FlatArray<Element> {
+    require(count >= 0, "Can't drop a negative number of elements from a sequence")
+    return FlatArray(FlatArray(self)[...].dropLast(count) as FlatSlice)
+  }
+
+  @inlinable @_disfavoredOverload
+  public func prefix(while isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> {
+    var prefix = FlatArray<Element>()
+    for element in self {
+      guard try isIncluded(element) else { break }
+      prefix.append(element)
+    }
+    return prefix
+  }
 }
 
 extension FlatSequence where Element: Comparable {

@@ -6,6 +6,7 @@ import Testing
 @Suite(.timed) struct FlatBuildTests {
   private static let source: String = #"""
     import DistCheckSwift
+    import Foundation
 
     let peers = [0, 1, 2].map { [$0, 100 + $0] }
 
@@ -62,7 +63,7 @@ import Testing
         }
         On("Ack", \.network, Message.ack, fairness: .weak.each) { _, _, _ in }
         Action("Rare") { s in s.logs[1].count == 6 && s.note.isEmpty } then: { s in
-          s.note = "done"
+          s.note = "a b".replacingOccurrences(of: " ", with: "-")
           switch quirk {
           case .none: break
           case .trap: s.sent = s.logs[0][0]

@@ -98,6 +98,9 @@ struct OptimizerCheck: Sendable {
   /// - Parameter unoptimized: Nil if the evaluation does not finish in the unoptimised build.
   private func describe(_ optimized: Details?, _ unoptimized: Details?) -> String {
     let details = optimized ?? unoptimized
+    // The usual cause is harmless, such as another iteration order, and the ordinary build takes over.
+    if compiled.runner.runsFlatCode { return "the rewritten \(details?.place ?? "code") has other results" }
+
     let left = Self.results(optimized)
     let right = Self.results(unoptimized)
     let first = (0..<max(left.count, right.count)).first { index in

@@ -4,21 +4,27 @@
 /// library work as they do on any collection.
 struct FlatVocabulary {
   /// The types and the capitalised functions that a file may use without declaring them.
-  private static let knownNames: Set<String> = standardNames.union(libraryNames)
+  private static let knownNames: Set<String> = standardNames.union(libraryNames).union(modules)
+
+  /// Many programmers import Foundation by habit. Its types are not listed, but its functions on strings and numbers
+  /// are the same in both builds.
+  private static let modules: Set<String> = ["DistCheck", "DistCheckSwift", "Foundation"]
 
   private static let standardNames: Set<String> = [
     "Array", "ArraySlice", "BitwiseCopyable", "Bool", "Bound", "CaseIterable", "Character", "ClosedRange", "Collection",
-    "Comparable", "CustomStringConvertible", "Dictionary", "Double", "Duration", "Element", "Equatable", "Error",
-    "Hashable", "Identifiable", "InlineArray", "Int", "Int8", "Int16", "Int32", "Int64", "Key", "KeyPath", "Never",
-    "Optional", "Range", "Result", "Self", "Sendable", "Sequence", "Set", "String", "Substring", "Type", "UInt",
-    "UInt8", "UInt16", "UInt32", "UInt64", "UTF8", "Value", "Void", "Wrapped", "WritableKeyPath",
+    "Comparable", "CustomDebugStringConvertible", "CustomStringConvertible", "Dictionary", "Double", "Duration",
+    "Element", "Equatable", "Error", "ExpressibleByArrayLiteral", "ExpressibleByDictionaryLiteral",
+    "ExpressibleByIntegerLiteral", "ExpressibleByStringLiteral", "Hashable", "Identifiable", "InlineArray", "Int",
+    "Int8", "Int16", "Int32", "Int64", "Key", "KeyPath", "Never", "Optional", "Range", "Result", "Self", "Sendable",
+    "Sequence", "Set", "String", "Substring", "Type", "UInt", "UInt8", "UInt16", "UInt32", "UInt64", "UTF8", "Value",
+    "Void", "Wrapped", "WritableKeyPath",
   ]
 
   /// The library's code for these never takes the bytes of a trivial value for its content, unless the value has a
   /// bounded type in the user's own version too.
   private static let libraryNames: Set<String> = [
     "Acceptors", "Action", "Actions", "ActionsBuilder", "Always", "AlwaysEventually", "AlwaysPossible", "Assume",
-    "Assumptions", "Bag", "Bounded", "Check", "Clients", "Clocks", "DataKind", "DistCheck", "DistCheckSwift",
+    "Assumptions", "Bag", "Bounded", "Check", "Clients", "Clocks", "DataKind",
     "Enumeration", "Eventually", "EventuallyAlways", "Fairness", "FaultBudget", "FaultKind", "Finite", "Formula",
     "Ghost", "ID", "Inductive", "Initial", "InitialBuilder", "Interchangeable", "Keys", "Kind", "Leaders", "LeadsTo",
     "Lemmas", "Links", "Log", "Map", "Model", "Models", "NamedKind", "Network", "NetworkMessage", "Nodes", "On",
@@ -62,8 +68,9 @@ struct FlatVocabulary {
       if let reason = reason(at: index) { return (index, reason) }
     }
     // The tokens do not include the code in string interpolations.
-    if source[...].has(".hashValue") || source[...].has("type(of:") {
-      return (nil, "a string depends on a type or a hash")
+    if let found = source[...].first(".hashValue") ?? source[...].first("type(of:") {
+      let offset = source.utf8.distance(from: source.startIndex, to: found.lowerBound)
+      return (code.tokens.lastIndex { $0.offset < offset }, "a string depends on a type or a hash")
     }
     return SourceVariables(in: source).mayShareState ? (nil, "the file may change a variable outside the state") : nil
   }
@@ -80,7 +87,7 @@ struct FlatVocabulary {
     let next = code[index + 1]
     let isMember = code[index - 1] == "."
     switch word {
-    case "import": return ["DistCheck", "DistCheckSwift"].contains(next) ? nil : "the file imports \(next)"
+    case "import": return Self.modules.contains(next) ? nil : "the file imports \(next)"
     case "func" where next == "=" && code[index + 2] == "=": return "the file declares its own =="
     case "var" where next == "rawValue": return "the file declares its own rawValue, on which == depends"
     case "func" where names.overloadsWithGenerics.contains(next): return "\(next) has a generic overload"
