@@ -31,6 +31,8 @@ struct CheckingWalker {
   private let chosen: UnsafeMutablePointer<UInt64>
   private let packed: UnsafeMutablePointer<UInt64>
   private let scan: SuccessorScan
+  /// Only the collections of the successor that a walk takes are added to the pool.
+  private let drafts: Drafts?
   private let choices: UnsafeMutablePointer<Path.Choice>
   private let visited: WalkMemory
   /// Nil if temporal properties are not checked.
@@ -73,6 +75,7 @@ struct CheckingWalker {
     chosen = memory.zeros(words)
     packed = memory.allocate(packing.width)
     scan = SuccessorScan(system)
+    drafts = Drafts(system)
     choices = memory.allocate(options.depth)
     maxSteps = options.depth * 4 + 1024
     visited = WalkMemory(capacity: maxSteps + 1, in: memory)
@@ -93,6 +96,7 @@ struct CheckingWalker {
     workerState.deinitialize(count: 1)
     workerState.deallocate()
     scan.deallocate()
+    drafts?.deallocate()
     memory.deallocate()
   }
 
@@ -105,13 +109,16 @@ struct CheckingWalker {
   func walk(_ number: Int, isOver: @escaping () -> Bool) -> WalkFinding? {
     workerState.pointee.finding = nil
     workerState.pointee.site = WalkSite()
-    do {
-      try catchingEvaluationErrors { [self] in
-        if let ending = run(number, isOver) { end(ending) }
+    Drafts.using(drafts) {
+      do throws(EvaluationError) {
+        try catchingEvaluationErrors { [self] in
+          if let ending = run(number, isOver) { end(ending) }
+        }
+      } catch {
+        workerState.pointee.finding = .fault(error, workerState.pointee.site)
       }
-    } catch {
-      workerState.pointee.finding = .fault(error, workerState.pointee.site)
     }
+    drafts?.discard()
 
     guard let kind = workerState.pointee.finding else { return nil }
     end(\.found)
@@ -236,6 +243,8 @@ struct CheckingWalker {
 
   private func append(_ choice: Path.Choice, _ successor: UnsafePointer<UInt64>) {
     assert(workerState.pointee.length < options.depth)
+    drafts?.keep(successor, count: 1, words: words)
+    drafts?.discard()
     choices[workerState.pointee.length - 1] = choice
     state.update(from: successor, count: words)
     (trail + workerState.pointee.length * words).update(from: state, count: words)

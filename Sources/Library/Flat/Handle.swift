@@ -103,11 +103,11 @@ public struct FlatIndex: Comparable, Hashable, Sendable {
 @inlinable @inline(__always)
 func require(_ condition: Bool, _ message: StaticString) {
   guard _slowPath(!condition) else { return }
-  fail(message)
-  // The optimiser merges calls that never return, and the merged call has no line. It keeps traps apart.
-  preconditionFailure()
+  // The optimiser merges equal calls, and the merged call has no line. It never merges the traps of two additions.
+  _ = Int.max + fail(message)
+  fatalError()
 }
 
 /// Never returns, but its callers must not know that.
-@usableFromInline @inline(never) @_semantics("optimize.no.crossmodule")
-func fail(_ message: StaticString) { specificationFailure(message) }
+@usableFromInline @inline(never)
+func fail(_ message: StaticString) -> Int { specificationFailure(message) }
