@@ -21,7 +21,8 @@ package struct SearchThresholds: Equatable, Sendable {
   /// grows.
   package var firstPeriodicCheck = 1 << 14
   package var periodicCheckFactor = 8
-  /// The number of stored states at which several workers start to check a temporal property together.
+  /// The number of stored states at which several workers start to share a temporal property, and the tests of the
+  /// sampled steps.
   package var leastShared = 1 << 12
   /// The work limit for finding a counterexample's shortest loop, counted in visited (node, mark set) pairs. Beyond
   /// this limit, the loop is built greedily.

@@ -36,7 +36,9 @@ struct SaturationSamples {
     for (index, firings) in groups.enumerated() {
       let isRare = index < contents.ofRareActions.count && firings.count <= StepSample.firingsPerInstance
       for firing in firings where !control.pointee.isStopped {
-        guard var flaw = check.flaw(of: firing, isRare: isRare, testsSymmetry: true) else { continue }
+        guard var flaw = check.flaw(of: FiringCheck.Task(firing: firing, isRare: isRare, testsSymmetry: true)) else {
+          continue
+        }
         if flaw.namesState { flaw.message += " (\(system.text(system.packing.pack(firing.state))))" }
         return flaw
       }

@@ -160,7 +160,7 @@ final class DepthFirstSearch {
     expander.worker.samples.checkDeterminism()
     advance()
     // A path can be built only to the state that was expanded last, so only first firings are tested.
-    expander.worker.samples.checkFirstFirings()
+    expander.worker.samples.check(expander.worker.samples.takeFirstFirings())
   }
 
   private func advance() {

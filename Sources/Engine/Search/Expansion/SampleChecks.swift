@@ -60,26 +60,30 @@ final class SampleChecks: WorkerFeature {
     workerState.pointee.unfinished = StateEvaluation.name(of: part, in: workspace.system)
   }
 
-  /// Tests the first firings that the level has added to the `StepSample`. No worker may be running.
-  func checkFirstFirings() {
+  /// Takes the first firings that the level has added to the `StepSample`. No worker may be running.
+  func takeFirstFirings() -> [FiringCheck.Task] {
     let hasTestedSymmetry = workerState.pointee.storedBefore < Self.allOrbitsTested || sums != nil
-    for (firing, isRare) in workspace.sample.endLevel() where !control.pointee.isLeft {
-      check(firing, isRare: isRare, testsSymmetry: isRare || !hasTestedSymmetry)
+    return workspace.sample.endLevel().map {
+      FiringCheck.Task(firing: $0.firing, isRare: $0.isRare, testsSymmetry: $0.isRare || !hasTestedSymmetry)
     }
   }
 
-  /// Tests the rest of the `StepSample`, when the search is over.
-  func checkLaterFirings() {
-    for firing in workspace.sample.takeUntested() where !control.pointee.isLeft {
-      check(firing, isRare: false, testsSymmetry: workerState.pointee.storedBefore >= Self.allOrbitsTested)
+  /// Takes the rest of the `StepSample`, when the search is over.
+  func takeLaterFirings() -> [FiringCheck.Task] {
+    let testsSymmetry = workerState.pointee.storedBefore >= Self.allOrbitsTested
+    return workspace.sample.takeUntested().map {
+      FiringCheck.Task(firing: $0, isRare: false, testsSymmetry: testsSymmetry)
     }
   }
 
-  private func check(_ firing: StepSample.Firing, isRare: Bool, testsSymmetry: Bool) {
-    guard let flaw = firingCheck.flaw(of: firing, isRare: isRare, testsSymmetry: testsSymmetry) else { return }
-    let parent = firing.origin.logEntry.map { ParentPointer(entry: $0) }
-    workerState.pointee.findings.note(
-      flaw, at: .state(workspace.packing.pack(firing.state), depth: firing.origin.depth, parent))
+  func check(_ tasks: [FiringCheck.Task]) {
+    for task in tasks where !control.pointee.isLeft {
+      guard let flaw = firingCheck.flaw(of: task) else { continue }
+      let origin = task.firing.origin
+      let parent = origin.logEntry.map { ParentPointer(entry: $0) }
+      workerState.pointee.findings.note(
+        flaw, at: .state(workspace.packing.pack(task.firing.state), depth: origin.depth, parent))
+    }
   }
 
   func checkDeterminismAgain() {

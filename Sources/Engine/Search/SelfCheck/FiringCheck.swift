@@ -4,6 +4,13 @@ import DistCheckSymmetry
 
 /// Tests determinism and symmetry on the firings of a `StepSample`.
 final class FiringCheck {
+  struct Task {
+    let firing: StepSample.Firing
+    /// Whether the action has few firings, so that each deserves a more thorough test.
+    let isRare: Bool
+    let testsSymmetry: Bool
+  }
+
   /// The number of permutations to try on a firing of a rare action. With up to four identities, they put any two in both orders.
   /// Swapping neighbours is not enough, because it keeps the order of two candidates that are not neighbours.
   private static let permutationsIfRare: Int = 12
@@ -13,8 +20,8 @@ final class FiringCheck {
   private let symmetry: SymmetryCheck?
   private let orbitSize: Int
   private let scan: SuccessorScan
-  /// Hashes of the tests that have been done. Many instances have the same states in their reservoirs.
-  private var done: Set<UInt64> = []
+  /// Hashes of the tests that have passed. Many instances have the same states in their reservoirs.
+  private var passed: Set<UInt64> = []
 
   init(_ system: TransitionSystem, _ determinism: DeterminismCheck, _ symmetry: SymmetryCheck?) {
     self.system = system
@@ -26,14 +33,13 @@ final class FiringCheck {
 
   deinit { scan.deallocate() }
 
-  /// - Parameter isRare: Whether the action has few firings, so that each deserves a more thorough test.
-  func flaw(of firing: StepSample.Firing, isRare: Bool, testsSymmetry: Bool) -> Flaw? {
-    if isNew(firing.state, test: firing.choice.action),
-      let flaw = determinism.examine(action: firing.choice.action, in: firing.state, rounds: isRare ? 4 : 1)
-    {
-      return flaw
+  func flaw(of task: Task) -> Flaw? {
+    let (firing, isRare) = (task.firing, task.isRare)
+    let flaw = unlessPassed(firing.state, test: firing.choice.action) {
+      determinism.examine(action: firing.choice.action, in: firing.state, rounds: isRare ? 4 : 1)
     }
-    guard testsSymmetry, symmetry != nil else { return nil }
+    if let flaw { return flaw }
+    guard task.testsSymmetry, symmetry != nil else { return nil }
     if let flaw = asymmetry(of: firing.state, isRare: isRare) { return flaw }
 
     // A property may only begin to matter after a rare step.
@@ -42,15 +48,21 @@ final class FiringCheck {
   }
 
   private func asymmetry(of state: [UInt64], isRare: Bool) -> Flaw? {
-    guard isNew(state, test: isRare ? -1 : -2) else { return nil }
-    let seed = Int(hash(state, width: state.count) >> 8)
-    for image in 0..<(isRare ? orbitSize : 1) {
-      if let flaw = symmetry?.asymmetry(of: state, thorough: image == 0, seed: seed + image) { return flaw }
+    unlessPassed(state, test: isRare ? -1 : -2) {
+      let seed = Int(hash(state, width: state.count) >> 8)
+      for image in 0..<(isRare ? orbitSize : 1) {
+        if let flaw = symmetry?.asymmetry(of: state, thorough: image == 0, seed: seed + image) { return flaw }
+      }
+      return nil
     }
-    return nil
   }
 
-  private func isNew(_ state: [UInt64], test: Int) -> Bool {
-    done.insert(mix(hash(state, width: state.count), test.word)).inserted
+  /// A test that has failed is repeated, so that the findings do not depend on which worker has which firings.
+  private func unlessPassed(_ state: [UInt64], test: Int, _ run: () -> Flaw?) -> Flaw? {
+    let key = mix(hash(state, width: state.count), test.word)
+    guard !passed.contains(key) else { return nil }
+    let flaw = run()
+    if flaw == nil { passed.insert(key) }
+    return flaw
   }
 }
