@@ -22,6 +22,7 @@ import Testing
     ("{ static let a = f(), n = 3 }", "{ static let a = FlatConstant() <~~  f(), n = 3 }"),
     ("let a: Set<Int> =\n[1]\nfunc f() {}", "let a: Set<Int> = FlatConstant() <~~ \n[1]\nfunc f() {}"),
     ("{ static private let a: Set<Int>=f() >= 1 }", "{ static private let a: Set<Int>= FlatConstant() <~~ f() >= 1 }"),
+    ("let a: Members = 3, b: Int = 3", "let a: Members = FlatConstant() <~~  3, b: Int = 3"),
     ("let n = 3\n.times(), (a, b) = f()", "let n = FlatConstant() <~~  3\n.times(), (a, b) = FlatConstant() <~~  f()"),
     ("{ var a: [Int]?; s.a = Kind.allCases }", "{ var a: Array<Int>?; s.a = Kind.allCases.map({ $0 }) }"),
     (#"a.map(\.b?.c).count(where: \.d)"#, "a.map({ $0.b?.c }).count(where: { $0.d })"),
@@ -48,6 +49,7 @@ import Testing
     ("extension Array { var last: Int { 0 } }", "overloads a member"), ("a.randomElement()", "uses randomElement"),
     ("func f(_ a: [Int]) {}; func f(_ a: some Sequence) {}", "generic overload"), (#""\(a.hashValue)""#, "a hash"),
     ("nonisolated(unsafe) var calls = 0", "outside the state"), ("struct Set {}", "declares Set"),
+    ("a.firstRange(of: [])", "uses firstRange"),
   ])
   func refuses(source: String, reason: String) { #expect(obstacle(source)?.contains(reason) == true) }
 

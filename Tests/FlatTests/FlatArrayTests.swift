@@ -1,4 +1,5 @@
 import DistCheckFlat
+import DistCheckKernel
 import DistCheckLanguage
 import TestSupport
 import Testing
@@ -49,7 +50,8 @@ import Testing
     all.append(Operation({ c, a in c = c.prefix { $0 < a.element } }, { c, a in c = c.prefix { $0 < a.element } }))
     all.append(Operation({ c, a in c.suffix(a.index).startIndex }, { c, a in c.suffix(a.index).startIndex }))
     all.append(Operation({ c, _ in (c.dropLast() + c).indices }, { c, _ in (c.dropLast() + c).indices }))
-    all.append(Operation({ c, _ in (c.suffix(2) + c).indices }, { c, _ in (c.suffix(2) + c).indices }))
+    all.append(Operation({ c, _ in Array(c.dropFirst() + c + c) }, { c, _ in FlatArray(c.dropFirst() + c + c) }))
+    all.append(Operation({ c, _ in (c.suffix(2) + c).map { $0 } }, { c, _ in (c.suffix(2) + c).map { $0 } }))
     all.append(Operation({ c, a in c.dropFirst(a.index).startIndex }, { c, a in c.dropFirst(a.index).startIndex }))
     all.append(Operation({ c, a in c.swapAt(a.index, 0) }, { c, a in c.swapAt(a.index, 0) }))
     all.append(Operation({ c, _ in c.sort() }, { c, _ in c.sort() }))
@@ -107,6 +109,21 @@ import Testing
       ($0.map(bytes(of:)), $1.map(bytes(of:)))
     }
     #expect(traps > 0)
+  }
+
+  /// Swift gives some of these sums the indices of a slice, and others those of an array.
+  @Test func theIndicesOfASumAreRefusedUnlessTheyStartAtZero() {
+    QuietTraps.enable()
+    let all: FlatArray = [1, 2, 3, 4]
+    #expect(unlessFailing { (all.prefix(2) + all)[2] } == 1)
+    #expect(unlessFailing { (all.suffix(2) + all)[2] } == nil)
+    #expect(unlessFailing { (all.dropFirst().dropLast() + all).startIndex } == nil)
+    let afterRemoval = unlessFailing {
+      var sum = all.prefix(2) + all
+      sum.removeFirst()
+      return sum[1]
+    }
+    #expect(afterRemoval == nil)
   }
 
   @Test func integers() { check(Int.self) }

@@ -6,16 +6,27 @@ public struct FlatSlice<Element>: RandomAccessCollection, MutableCollection, Fla
   public typealias SubSequence = Self
 
   @usableFromInline var base: FlatArray<Element>
-  @usableFromInline var bounds: Range<Int>
+  @usableFromInline var storedBounds: Range<Int>
+  /// Whether the slice comes from `+`. Swift may choose an overload that returns an array there, which starts at 0.
+  @usableFromInline var mayStandForArray: Bool = false
 
   @inlinable @inline(__always)
   init(base: FlatArray<Element>, bounds: Range<Int>) {
     self.base = base
-    self.bounds = bounds
+    storedBounds = bounds
+  }
+
+  /// The trap makes the search start again with Swift's own collections.
+  @inlinable @inline(__always)
+  var bounds: Range<Int> {
+    require(!mayStandForArray || storedBounds.lowerBound == 0, "the indices of a concatenation are not known")
+    return storedBounds
   }
 
   @inlinable @inline(__always) public var startIndex: Int { bounds.lowerBound }
   @inlinable @inline(__always) public var endIndex: Int { bounds.upperBound }
+  @inlinable @inline(__always) public var count: Int { storedBounds.count }
+  @inlinable @inline(__always) public var isEmpty: Bool { storedBounds.isEmpty }
 
   @inlinable public func index(after index: Int) -> Int { index + 1 }
   @inlinable public func index(before index: Int) -> Int { index - 1 }
@@ -39,14 +50,16 @@ public struct FlatSlice<Element>: RandomAccessCollection, MutableCollection, Fla
     @inline(__always) get {
       require(range.lowerBound >= startIndex, "ArraySlice index is out of range (before startIndex)")
       require(range.upperBound <= endIndex, "ArraySlice index is out of range")
-      return Self(base: base, bounds: range)
+      var part = self
+      part.storedBounds = range
+      return part
     }
     set { replaceSubrange(range, with: newValue) }
   }
 
   @inlinable @inline(__always)
   public func makeIterator() -> FlatArray<Element>.Iterator {
-    FlatArray.Iterator(from: base.base + startIndex, count: bounds.count)
+    FlatArray.Iterator(from: base.base + storedBounds.lowerBound, count: count)
   }
 
   @inlinable @inline(__always)
@@ -67,19 +80,37 @@ extension FlatSlice: RangeReplaceableCollection, ExpressibleByArrayLiteral {
     require(range.lowerBound >= startIndex, "ArraySlice replace: subrange start is before the startIndex")
     require(range.upperBound <= endIndex, "ArraySlice replace: subrange extends past the end")
     base.replaceSubrange(range, with: elements)
-    bounds = startIndex..<endIndex + elements.count - range.count
+    storedBounds = startIndex..<endIndex + elements.count - range.count
   }
 
   @inlinable
   public mutating func append(_ element: Element) {
-    if endIndex < base.count { base = base.window(0..<endIndex) }
+    let end = storedBounds.upperBound
+    if end < base.count { base = base.window(0..<end) }
     base.append(element)
-    bounds = startIndex..<endIndex + 1
+    storedBounds = storedBounds.lowerBound..<end + 1
   }
 
   @inlinable
   public mutating func removeAll(keepingCapacity: Bool = false) {
-    if keepingCapacity { bounds = startIndex..<startIndex } else { self = Self() }
+    if keepingCapacity { storedBounds = startIndex..<startIndex } else { self = Self() }
+  }
+
+  @inlinable
+  public static func + (left: Self, right: some Sequence<Element>) -> Self { left.concatenated(with: right) }
+
+  /// Without this overload, the sum of a slice and an array would be ambiguous.
+  @inlinable
+  public static func + (left: Self, right: some RangeReplaceableCollection<Element>) -> Self {
+    left.concatenated(with: right)
+  }
+
+  @inlinable
+  func concatenated(with elements: some Sequence<Element>) -> Self {
+    var sum = self
+    for element in elements { sum.append(element) }
+    sum.mayStandForArray = true
+    return sum
   }
 }
 

@@ -102,12 +102,5 @@ public struct FlatIndex: Comparable, Hashable, Sendable {
 /// The messages are those of the standard library, so that a report does not depend on the build.
 @inlinable @inline(__always)
 func require(_ condition: Bool, _ message: StaticString) {
-  guard _slowPath(!condition) else { return }
-  // The optimiser merges equal calls, and the merged call has no line. It never merges the traps of two additions.
-  _ = Int.max + fail(message)
-  fatalError()
+  if _slowPath(!condition) { specificationFailure(message) }
 }
-
-/// Never returns, but its callers must not know that.
-@usableFromInline @inline(never)
-func fail(_ message: StaticString) -> Int { specificationFailure(message) }

@@ -15,8 +15,8 @@ extension SpecificationCompiler {
     in work: WorkFolder, with optimizer: URL, isFlat: Bool = false,
     linking reference: () async throws -> String? = { nil }
   ) async throws -> Bool {
-    guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
-    if !isFlat { receiveIR(ir) }
+    guard var ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
+    if isFlat { ir = Self.keepingFailuresApart(in: ir) } else { receiveIR(ir) }
     let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
     let code = ColdCode(splitting: prepared, use: Self.use)
     async let cold = translate(code.cold ?? "", named: "cold", by: optimizer, Self.withoutOptimizer, in: work)
@@ -40,6 +40,14 @@ extension SpecificationCompiler {
 
     if let instrumented = try await instrumented, try await link(objects + [instrumented], in: work) { return true }
     return try await link(objects, in: work)
+  }
+
+  /// LLVM would merge the calls that report an index out of range, and the merged call would have no line.
+  private static func keepingFailuresApart(in ir: String) -> String {
+    guard let start = ir[...].first("declare swiftcc void @\"$s15DistCheckKernel20specificationFailure"),
+      let attributes = ir[start.upperBound...].first(") #")
+    else { return ir }
+    return ir[..<attributes.lowerBound] + ") nomerge #" + ir[attributes.upperBound...]
   }
 
   /// Splitting off cold code would make hundreds of small functions, each of which costs time in the later stages.

@@ -176,12 +176,20 @@ struct FlatRewriter {
       if code[index] == "=" && !isInValue {
         isInValue = true
         // A number stays as it is, so that the optimiser can fold it.
-        if !isLoneNumber(at: index + 1) { edit(index, after: " FlatConstant() <~~ ") }
+        if !(isLoneNumber(at: index + 1) && declaresNumber(before: index)) {
+          edit(index, after: " FlatConstant() <~~ ")
+        }
       } else if code[index] == "," && (code[index + 1] == "(" || ["=", ":"].contains(code[index + 2])) {
         isInValue = false
       }
       index = max(index, closers[index] ?? code.partners[index] ?? index) + 1
     }
+  }
+
+  /// Another type can turn an integer literal into a collection.
+  private func declaresNumber(before equals: Int) -> Bool {
+    ["let", "var", ","].contains(code[equals - 2])
+      || code[equals - 2] == ":" && code[equals - 1].wholeMatch(of: /U?Int\d*|Double/) != nil
   }
 
   private func isLoneNumber(at index: Int) -> Bool {

@@ -34,9 +34,11 @@ struct FlatVocabulary {
     "Volatile", "Workers", "Writers",
   ]
 
-  /// Words whose results can depend on the exact type of a collection, or on how often code runs.
+  /// Words whose results can depend on the exact type of a collection, or on how often code runs. Foundation has its own
+  /// `firstRange` for arrays of bytes.
   private static let refusedWords: Set<String> = [
-    "accepting", "actor", "class", "hashValue", "random", "randomElement", "shuffle", "shuffled", "unsafeBitCast",
+    "accepting", "actor", "class", "firstRange", "hashValue", "random", "randomElement", "shuffle", "shuffled",
+    "unsafeBitCast",
   ]
 
   private static let collectionNames: Set<String> = [

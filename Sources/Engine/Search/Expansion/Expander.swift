@@ -376,8 +376,10 @@ final class Expander<Store: StateStore> {
     packing.clearUnusedPayloads(block.successors, count: workerState.pointee.count)
 
     let skipped = workerState.pointee.skippedStates
-    let excludesMany = SearchCounters.excludesMany(
-      workerState.pointee.statesOutsideConstraint - skipped, of: workerState.pointee.generatedStates - skipped)
+    let excluded = workerState.pointee.statesOutsideConstraint - skipped
+    // The collections of a successor stay in the pool unless it is excluded early, so far fewer make that pay.
+    let weight = workspace.drafts == nil ? 1 : 8
+    let excludesMany = SearchCounters.excludesMany(weight * excluded, of: workerState.pointee.generatedStates - skipped)
     let router = worker.courier?.router
     if isCareful {
       if router != nil { worker.recovery.findExcludedCarefully() }

@@ -103,7 +103,7 @@ extension FileCheck {
     other.compiled = try await search.compiled.built(.unoptimized)
     let unoptimized = try await AttemptPlan(firstReduction: job.firstReduction).run(other.compiled.title, other.run)
     guard let difference = OptimizerCheck.difference(of: report, to: unoptimized.result) else { return outcome }
-    report.differ(difference)
+    report.differ(difference + (search.compiled.runner.runsFlatCode ? "; try again with --no-rewrite" : ""))
     return .report(report)
   }
 
