@@ -118,6 +118,7 @@ import Testing
     #expect(unlessFailing { (all.prefix(2) + all)[2] } == 1)
     #expect(unlessFailing { (all.suffix(2) + all)[2] } == nil)
     #expect(unlessFailing { (all.dropFirst().dropLast() + all).startIndex } == nil)
+    #expect(unlessFailing { (Array(all).suffix(2) + all)[2] } == nil)
     let afterRemoval = unlessFailing {
       var sum = all.prefix(2) + all
       sum.removeFirst()

@@ -114,6 +114,15 @@ extension FlatSlice: RangeReplaceableCollection, ExpressibleByArrayLiteral {
   }
 }
 
+// Flat code can still have Swift's own slices, such as those of a literal or of `components(separatedBy:)`.
+extension ArraySlice {
+  @inlinable
+  public static func + (left: Self, right: FlatArray<Element>) -> FlatSlice<Element> {
+    require(left.startIndex == 0, "the indices of a concatenation are not known")
+    return FlatArray(left)[...].concatenated(with: right)
+  }
+}
+
 extension FlatSlice: Equatable where Element: Equatable {
   @inlinable
   public static func == (left: Self, right: Self) -> Bool { left.count == right.count && left.elementsEqual(right) }

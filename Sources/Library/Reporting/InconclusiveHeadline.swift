@@ -39,7 +39,7 @@ struct InconclusiveHeadline {
     case .timeout: "stopped by --timeout"
     case .interrupt: "interrupted"
     case .memory where report.facts.plan.contains { $0.feature == SearchFeature.pooledValues.title }:
-      "ran out of memory (raise --memory; --spill can move states to disk, but not the collections in them)"
+      "ran out of memory (raise --memory; with Swift collections, --spill saves only part of it)"
     case .memory where report.hasAnyMessages: "ran out of memory (raise --memory)"
     case .memory: "ran out of memory (raise --memory, or use the disk with --spill)"
     case .disk: "stopped because of a disk error"
