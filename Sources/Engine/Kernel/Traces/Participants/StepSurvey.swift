@@ -45,7 +45,8 @@ final class StepSurvey {
     let limit = EvaluationLimit(.seconds(2))
     defer { limit.end() }
     holdingTrapMessages {
-      let states = unlessFailing { try? trace.path.states(in: system) } ?? []
+      // The experiments compare bytes, and padding depends on the build.
+      let states = (unlessFailing { try? trace.path.states(in: system) } ?? []).map(system.canonical)
       for (index, action) in numbers.enumerated() {
         let source = index + 1 < states.count ? (states[index], trace.path.choices[index]) : nil
         add(trace.steps[index + 1], action: action, from: trace.steps[index].state ?? .absent, source: source)
