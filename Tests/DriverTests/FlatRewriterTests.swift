@@ -22,6 +22,7 @@ import Testing
     ("{ static let a = f(), n = 3 }", "{ static let a = FlatConstant() <~~  f(), n = 3 }"),
     ("let a: Set<Int> =\n[1]\nfunc f() {}", "let a: Set<Int> = FlatConstant() <~~ \n[1]\nfunc f() {}"),
     ("{ static private let a: Set<Int>=f() >= 1 }", "{ static private let a: Set<Int>= FlatConstant() <~~ f() >= 1 }"),
+    ("extension Set { func f(_ a: Set<Int>) -> [Set] }", "extension Set { func f(_ a: Set<Int>) -> Array<Self> }"),
     ("let a: Members = 3, b: Int = 3", "let a: Members = FlatConstant() <~~  3, b: Int = 3"),
     ("let n = 3\n.times(), (a, b) = f()", "let n = FlatConstant() <~~  3\n.times(), (a, b) = FlatConstant() <~~  f()"),
     ("{ var a: [Int]?; s.a = Kind.allCases }", "{ var a: Array<Int>?; s.a = Kind.allCases.map({ $0 }) }"),

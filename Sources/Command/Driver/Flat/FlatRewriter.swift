@@ -53,6 +53,7 @@ struct FlatRewriter {
         protectConstants(after: keyword)
       }
     }
+    for declaration in code.extensions { rewriteOwnType(in: declaration) }
     for index in code.outerIndices(from: 0, to: code.tokens.count) where ["let", "var"].contains(code[index]) {
       // The size of a specification is declared with `let` too.
       if !["<", ","].contains(code[index - 1]) { protectConstants(after: index) }
@@ -110,6 +111,16 @@ struct FlatRewriter {
       ![".", "["].contains(code[member + 1])
     else { return }
     edit(member, after: ".map({ $0 })")
+  }
+
+  /// In an extension of `Set`, that name needs no generic arguments. An alias does not have this privilege.
+  private mutating func rewriteOwnType(in declaration: Range<Int>) {
+    let name = code[declaration.lowerBound + 1]
+    guard ["Array", "Dictionary", "Set"].contains(name) else { return }
+    for index in declaration.dropFirst(2)
+    where code[index] == name && code[index - 1] != "." && !["<", "(", "."].contains(code[index + 1]) {
+      edit(index, own: "Self")
+    }
   }
 
   /// Without a context, a literal would have Swift's own type.
