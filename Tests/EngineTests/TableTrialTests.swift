@@ -50,6 +50,13 @@ final class TableTrialTests {
     #expect(isRestarted && loss(cost: { $0 < 10 ? 5 : 0.5 }, misses: 0.6) == nil)
   }
 
+  @Test func testsOfFirstFiringsDoNotCountAgainstTheCache() {
+    searchPlainly()
+    now += .seconds(1)
+    trial.exclude(.seconds(1))
+    #expect(loss(cost: { _ in 0.5 }, misses: 0.2) == nil)
+  }
+
   @Test func tablesThatMostlyMissGoEarly() throws {
     searchPlainly()
     #expect(try #require(loss(cost: { _ in 5 }, misses: 0.6)) < .milliseconds(40))

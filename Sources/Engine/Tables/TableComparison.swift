@@ -45,12 +45,15 @@ package final class TableComparison {
   private let packer: StatePacker
   private let group: SmallGroup?
 
-  private var descent: UnsafeMutablePointer<ce_descent> { worker.descent }
-  private var numbers: PartNumbers { worker.numbers }
+  // These are copies, because every use of `worker` counts a reference.
+  private let descent: UnsafeMutablePointer<ce_descent>
+  private unowned(unsafe) let numbers: PartNumbers
   private var packing: Packing { worker.packing }
 
   init(_ worker: TableWorker) {
     self.worker = worker
+    descent = worker.descent
+    numbers = worker.numbers
     code = worker.tables.code
     scan = SuccessorScan(code.system)
     packer = StatePacker(worker.packing, worker.symmetry)

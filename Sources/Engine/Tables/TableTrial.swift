@@ -36,7 +36,7 @@ package final class TableTrial {
   ///   processor time.
   package init(_ thresholds: TableThresholds, workers: Int, clock: (() -> Duration)? = nil) {
     self.thresholds = thresholds
-    self.clock = clock ?? Self.processorTime
+    self.clock = clock ?? { Self.processorTime(CLOCK_PROCESS_CPUTIME_ID) }
     grace = thresholds.grace * workers
   }
 
@@ -75,6 +75,9 @@ package final class TableTrial {
   /// Leaves the time since the last measurement out of the trial. That time is a sunk cost, which turning the cache off
   /// would not recover.
   package func skipTime() { mark.time = clock() }
+
+  /// Leaves out time that the workers have spent on testing the first firings. That cost does not recur.
+  package func exclude(_ time: Duration) { mark.time += time }
 
   /// Turns the cache off permanently if converting the states takes more than half of the checkpoint interval. That
   /// cost grows with the number of states, and also delays the end of a stopped search.
@@ -136,9 +139,16 @@ package final class TableTrial {
     mark.work = .max
   }
 
-  private static func processorTime() -> Duration {
+  /// The processor time that the calling thread spends in the body.
+  package static func measure(_ body: () -> Void) -> Duration {
+    let start = processorTime(CLOCK_THREAD_CPUTIME_ID)
+    body()
+    return processorTime(CLOCK_THREAD_CPUTIME_ID) - start
+  }
+
+  private static func processorTime(_ clock: clockid_t) -> Duration {
     var time = timespec()
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
+    clock_gettime(clock, &time)
     return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
   }
 }

@@ -56,7 +56,14 @@ extension CacheSupervisor {
     for worker in search.workers { worker.cycleHints.pointee.changes = nil }
   }
 
-  func endLevel() { trial.note(work: workDone) }
+  func endLevel() {
+    excludeSamplingTime()
+    trial.note(work: workDone)
+  }
+
+  func excludeSamplingTime() {
+    for worker in search.workers { trial.exclude(exchange(&worker.tabled.samplingTime, with: .zero)) }
+  }
 
   // MARK: The workers
 

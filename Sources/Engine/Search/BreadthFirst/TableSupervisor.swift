@@ -105,6 +105,7 @@ final class TableSupervisor: CacheSupervisor {
     guard let tables else { return }
     noteLargestClaim()
     let statistics = tableStatistics ?? TableStatistics()
+    excludeSamplingTime()
     let isLost =
       trial.isLost(work: workDone, lookups: statistics.lookups, rows: statistics.rows)
       && !trial.restart(after: tables.dropWastefulActions)

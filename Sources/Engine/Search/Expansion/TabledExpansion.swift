@@ -22,6 +22,8 @@ final class TabledExpansion: WorkerFeature {
   let scratch: Scratch = Scratch()
   /// The sources of the current block that may have a step which the `StepSample` wants.
   let sampled: FlatList<Int> = FlatList()
+  /// The time spent on such sources that the supervisor has not taken yet.
+  @exclusivity(unchecked) var samplingTime: Duration = .zero
   @exclusivity(unchecked) private(set) var exploredStates: Int = 0
   /// The number of states explored with either cache, and the index of the next one to compare with the compiled code.
   @exclusivity(unchecked) private var cachedStates: Int = 0
@@ -244,9 +246,13 @@ final class TabledExpansion: WorkerFeature {
       expander.begin(sources, count: sourceCount, depth: workerState.pointee.depth)
       sampler.offerReaders(among: 0..<sourceCount)
     }
-    for source in sampled.elements where !control.pointee.isLeft {
-      load(source)
-      if sampler.offerSteps(ofSource: 0, where: { isSampled(source, $0) }) { note(compare(source)) }
+    if sampled.count > 0 {
+      samplingTime += TableTrial.measure {
+        for source in sampled.elements where !control.pointee.isLeft {
+          load(source)
+          if sampler.offerSteps(ofSource: 0, where: { isSampled(source, $0) }) { note(compare(source)) }
+        }
+      }
     }
 
     let first = cachedStates
