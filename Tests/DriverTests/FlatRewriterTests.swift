@@ -23,6 +23,7 @@ import Testing
     ("let a: Set<Int> =\n[1]\nfunc f() {}", "let a: Set<Int> = FlatConstant() <~~ \n[1]\nfunc f() {}"),
     ("{ static private let a: Set<Int>=f() >= 1 }", "{ static private let a: Set<Int>= FlatConstant() <~~ f() >= 1 }"),
     ("extension Set { func f(_ a: Set<Int>) -> [Set] }", "extension Set { func f(_ a: Set<Int>) -> Array<Self> }"),
+    ("let a = 3 as Members", "let a = FlatConstant() <~~  3 as Members"),
     ("let a: Members = 3, b: Int = 3", "let a: Members = FlatConstant() <~~  3, b: Int = 3"),
     ("let n = 3\n.times(), (a, b) = f()", "let n = FlatConstant() <~~  3\n.times(), (a, b) = FlatConstant() <~~  f()"),
     ("{ var a: [Int]?; s.a = Kind.allCases }", "{ var a: Array<Int>?; s.a = Kind.allCases.map({ $0 }) }"),

@@ -204,7 +204,8 @@ struct FlatRewriter {
   }
 
   private func isLoneNumber(at index: Int) -> Bool {
-    code[index].first?.isNumber == true && (code.isWord(index + 1) || ["", ",", ";", "}"].contains(code[index + 1]))
+    code[index].first?.isNumber == true && code[index + 1] != "as"
+      && (code.isWord(index + 1) || ["", ",", ";", "}"].contains(code[index + 1]))
   }
 
   // MARK: Key paths
