@@ -34,7 +34,8 @@ final class FiringCheck {
   deinit { scan.deallocate() }
 
   func flaw(of task: Task) -> Flaw? {
-    let (firing, isRare) = (task.firing, task.isRare)
+    let firing = task.firing
+    let isRare = task.isRare
     let flaw = unlessPassed(firing.state, test: firing.choice.action) {
       determinism.examine(action: firing.choice.action, in: firing.state, rounds: isRare ? 4 : 1)
     }
