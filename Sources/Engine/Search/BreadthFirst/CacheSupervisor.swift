@@ -62,7 +62,7 @@ extension CacheSupervisor {
   }
 
   func excludeSamplingTime() {
-    for worker in search.workers { trial.exclude(exchange(&worker.tabled.samplingTime, with: .zero)) }
+    for tabled in search.workers.map(\.tabled) { trial.exclude(exchange(&tabled.samplingTime, with: .zero)) }
   }
 
   // MARK: The workers
