@@ -219,6 +219,13 @@ final class PartNumbers {
     return ce_deposit_number(number.word, share.pointee!.bits).low
   }
 
+  @inline(never)
+  func key(of projection: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
+    var key: UInt64 = 0
+    for part in 0..<partCount { key |= self.key(of: projection, part, in: state) }
+    return key
+  }
+
   /// Records any unknown list elements that occur in the symmetric permutations of a state.
   func countElements(inImagesOf state: UnsafePointer<UInt64>) {
     guard let orbit = orbits.first else { return }

@@ -196,12 +196,9 @@ package final class TableComparison {
     let classes = tallies.flatMap { withUnsafeBytes(of: $0.classes) { Array($0.bindMemory(to: UInt64.self)) } }
     let targets = steps.compactMap { unnumberedTarget(of: $0, from: state) }
     return descent.pointee.tables.pointee.askedPredicates.bits.allSatisfy { projection in
-      func key(_ state: [UInt64]) -> UInt64 {
-        (0..<numbers.partCount).reduce(0) { $0 | numbers.key(of: projection, $1, in: state) }
-      }
-      let before = key(state)
+      let before = numbers.key(of: projection, in: state)
       let shift = projection >= code.firstStepProperty ? Int(CE_STEP_PROJECTION_BITS) : 0
-      let real = targets.map { key($0) ^ before }.filter { $0 != 0 }
+      let real = targets.map { numbers.key(of: projection, in: $0) ^ before }.filter { $0 != 0 }
       let tallied = worker.tables.classes.changes(in: classes[projection], of: projection) {
         numbers.key(of: projection, $0, in: state)
       }

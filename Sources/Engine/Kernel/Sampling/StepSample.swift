@@ -49,7 +49,8 @@ package final class StepSample: @unchecked Sendable {
 
   package static var firingsPerAction: Int { 64 }
   package static var firingsPerInstance: Int { 12 }
-  /// The firings that a settled instance keeps for the test for hidden inputs.
+  /// The firings that a settled instance keeps for the test for hidden inputs, and in which a cache is compared with the
+  /// compiled code. That comparison takes all steps of a state, so it costs far more than the other tests.
   private static var keptPerInstance: Int { 2 }
   /// The instances of an action with more different arguments than this share the action's reservoir.
   private static var maxInstances: Int { 2_048 }
@@ -173,7 +174,7 @@ package final class StepSample: @unchecked Sendable {
 
   /// Adds a firing, unless the reservoir is full of smaller hashes, or has this state already.
   ///
-  /// - Returns: Whether the firing is among the first ones of its action or instance.
+  /// - Returns: Whether a cache should be compared with the compiled code in this state.
   @inline(never) @discardableResult
   package func offer(
     _ choice: Path.Choice, in state: UnsafeRawPointer, hash value: UInt64, to number: Int, _ origin: Origin = Origin()
@@ -193,6 +194,7 @@ package final class StepSample: @unchecked Sendable {
         ce_store(thresholds + number, reservoirs[number].firings[capacity - 1].hash &+ 1)
       }
       return !reservoirs[number].isSettled
+        && position < (isOfAction(number) ? Self.firingsPerInstance : Self.keptPerInstance)
     }
   }
 

@@ -61,7 +61,12 @@ extension CacheSupervisor {
     trial.note(work: workDone)
   }
 
-  func excludeSamplingTime() {
+  func hasLostTrial(_ statistics: TableStatistics) -> Bool {
+    excludeSamplingTime()
+    return trial.isLost(work: workDone, lookups: statistics.lookups, rows: statistics.rows)
+  }
+
+  private func excludeSamplingTime() {
     for tabled in search.workers.map(\.tabled) { trial.exclude(exchange(&tabled.samplingTime, with: .zero)) }
   }
 

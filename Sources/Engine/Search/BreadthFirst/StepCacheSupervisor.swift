@@ -60,8 +60,7 @@ final class StepCacheSupervisor: CacheSupervisor {
   func maintain() {
     guard let cache, let statistics else { return }
     noteLargestClaim()
-    excludeSamplingTime()
-    let isLost = trial.isLost(work: workDone, lookups: statistics.lookups, rows: statistics.rows)
+    let isLost = hasLostTrial(statistics)
     scheduleReview()
     if !isIrreversible && (isLost || cache.isExhausted || lacksMemory) { _ = giveUp(isLost ? .slow : .unfit) }
   }

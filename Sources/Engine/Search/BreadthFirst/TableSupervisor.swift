@@ -105,9 +105,8 @@ final class TableSupervisor: CacheSupervisor {
     guard let tables else { return }
     noteLargestClaim()
     let statistics = tableStatistics ?? TableStatistics()
-    excludeSamplingTime()
     let isLost =
-      trial.isLost(work: workDone, lookups: statistics.lookups, rows: statistics.rows)
+      hasLostTrial(statistics)
       && !trial.restart(after: tables.dropWastefulActions)
     scheduleReview()
     // The search tries only once to turn off the cache. If the conversion runs out of memory, the states keep their

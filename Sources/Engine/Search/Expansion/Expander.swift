@@ -377,8 +377,7 @@ final class Expander<Store: StateStore> {
 
     let skipped = workerState.pointee.skippedStates
     let excluded = workerState.pointee.statesOutsideConstraint - skipped
-    // The collections of a successor stay in the pool unless it is excluded early, so far fewer make that pay.
-    let weight = workspace.drafts == nil ? 1 : 8
+    let weight = workspace.drafts == nil ? 1 : SearchCounters.weightOfExcludedCollections
     let excludesMany = SearchCounters.excludesMany(weight * excluded, of: workerState.pointee.generatedStates - skipped)
     let router = worker.courier?.router
     if isCareful {

@@ -115,7 +115,7 @@ final class StepSampler: WorkerFeature {
 
   /// Runs some actions in a source state that a cache has explored, and offers their steps.
   ///
-  /// - Returns: Whether one of them is among the first firings of its action or instance.
+  /// - Returns: Whether the cache should be compared with the compiled code in that state.
   func offerSteps(ofSource source: Int, where isWanted: (_ action: Int) -> Bool) -> Bool {
     let state = state(ofSource: source)
     guard let hash = sample.hash.of(state: state) else { return false }

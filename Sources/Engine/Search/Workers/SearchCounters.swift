@@ -12,6 +12,10 @@ struct SearchCounters {
   var isAcyclicSoFar = true
   var stopping: StoppingFacts = StoppingFacts()
 
+  /// The collections of a successor stay in the pool unless it is excluded early, so such a successor counts this often
+  /// in `excludesMany`.
+  static var weightOfExcludedCollections: Int { 8 }
+
   /// Whether the state constraint excludes enough successors to make it worth evaluating before they are looked up.
   @inline(__always)
   static func excludesMany(_ excluded: Int, of generated: Int) -> Bool { excluded &* 4 > generated }
