@@ -13,10 +13,28 @@ void ce_answer_network_queries(const void *context, ce_network_answer answer) {
   currentAnswer = answer;
 }
 
-ptrdiff_t ce_query_network(uint8_t transport, __attribute__((noescape)) const void *message) {
+ptrdiff_t ce_query_network(uint8_t transport, __attribute__((noescape)) const void *message, ptrdiff_t shown) {
   if (currentAnswer == NULL) ce_signal(CE_NETWORK_READ, 0, 0);
-  return currentAnswer(currentContext, transport, message);
+  return currentAnswer(currentContext, transport, message, shown);
 }
+
+static _Thread_local const void *filterContext;
+static _Thread_local ce_filter_answer filterAnswer;
+static _Thread_local bool hasFiltered;
+
+void ce_answer_network_filters(const void *context, ce_filter_answer answer) {
+  filterContext = context;
+  filterAnswer = answer;
+  hasFiltered = false;
+}
+
+ptrdiff_t ce_filter_network(ce_filter_call call, uint8_t transport, ptrdiff_t value) {
+  if (filterAnswer == NULL) ce_signal(CE_NETWORK_READ, 0, 0);
+  hasFiltered = true;
+  return filterAnswer(filterContext, call, transport, value);
+}
+
+bool ce_has_filtered_network(void) { return hasFiltered; }
 
 static _Thread_local bool hasReflected;
 

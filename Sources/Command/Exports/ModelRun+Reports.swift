@@ -25,7 +25,7 @@ extension ModelRun {
     actions = report.shownActions.map { action in
       Action(
         name: action.name, line: action.line, fault: action.fault, enabled: action.coverage.enabled,
-        taken: action.coverage.taken, newStates: report.spilledBytes > 0 ? nil : action.coverage.newStates,
+        taken: action.coverage.taken, newStates: report.hasCountedNewStates ? action.coverage.newStates : nil,
         isIdle: report.isComplete && action.coverage.enabled == 0 && !action.isOptional && action.fault == nil,
         file: action.file)
     }

@@ -49,7 +49,7 @@ struct OtherMessages {
   /// Runs `body`, and answers the `count` and `contains` queries that it makes to sealed networks on this thread.
   func answering(_ body: () -> Void) {
     withUnsafePointer(to: self) { context in
-      ce_answer_network_queries(context) { context, transport, message in
+      ce_answer_network_queries(context) { context, transport, message, _ in
         context!.assumingMemoryBound(to: OtherMessages.self).pointee.answer(transport, message)
       }
       body()

@@ -47,6 +47,7 @@ public struct Checker {
     requestedFeatures.demand(.fewestFaults, if: seeksFewestFaults)
     requestedFeatures.demand(.witnesses, if: !wantedWitnesses.isEmpty)
     requestedFeatures.circumstances.formUnion(circumstances)
+    if bounds.maxStates != nil { requestedFeatures.circumstances.insert(.stateLimit) }
     return requestedFeatures
   }
 
@@ -92,6 +93,9 @@ public struct Checker {
 
     if result.fault?.fault.signal != nil { result.isEngineFault = true }
     result.facts.plan = plan.entries
+    if options.networkSets.use == .always, let reason = plan.reason(against: .networkSets) {
+      result.facts.networkSets = NetworkSetStatistics(obstacle: .init(reason: reason))
+    }
     result.facts.isSymmetrySampled =
       plan.isOn(.symmetry)
       && (plan.isOn(.anyMessages) || !plan.isOn(.selfCheck) && result.distinctStates >= SampleChecks.allOrbitsTested)
@@ -224,6 +228,10 @@ public struct Checker {
   }
 
   private func result(of search: BreadthFirstSearch<some StateStore>) -> CheckResult {
+    if let sets = search.finishedSets, let supervisor = search.networkSetSupervisor {
+      return search.result(of: sets, supervisor, wantedWitnesses: wantedWitnesses)
+    }
+
     // Under symmetry, a step between orbit representatives does not show which process acts. Minimisation is then left
     // to `minimizeWithoutSymmetry`.
     let minimizes = search.plan.isOn(.minimization) && !search.plan.isOn(.symmetry)

@@ -105,6 +105,8 @@ public enum Event: ReflectedCodable, Sendable {
     public var activity: String?
     /// In a distributed search, the distinct states of each rank.
     package var statesOfRanks: [Int] = []
+    /// The number of cores, while the search uses network sets.
+    package var coreCount: Int?
     /// Whether successors come from a cache, or the state has Swift collections, which a guard filter cannot read.
     package var needsNoGuardFilter: Bool = false
     /// Whether an optimised build would hardly be faster.

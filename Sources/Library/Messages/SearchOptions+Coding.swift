@@ -12,6 +12,7 @@ extension CheckpointOptions: ReflectedCodable {}
 extension SearchThresholds: ReflectedCodable {}
 extension StorageThresholds: ReflectedCodable {}
 extension TableThresholds: ReflectedCodable {}
+extension NetworkSetOptions: ReflectedCodable {}
 extension ShortcutUse: Codable {}
 
 extension Request.Check {

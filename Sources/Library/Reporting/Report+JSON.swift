@@ -27,7 +27,8 @@ extension Report: JSONRecord {
     .later("quantities", \.quantities), .key("markov", \.markov), .later("chance", \.facts.hasChance),
     .key("actions", \.actions), .key("error", \.fault), .key("faults", \.faults), .key("conditions", \.conditions),
     .later("allocations", \.allocations), .key("expectation", \.expectation), .sparse("tables", \.facts.tables),
-    .sparse("stepCache", \.facts.stepCache), .sparse("links", \.facts.links),
+    .sparse("stepCache", \.facts.stepCache), .sparse("networkSets", \.facts.networkSets),
+    .sparse("links", \.facts.links),
     .sparse("droppedRequests", \.facts.droppedRequests),
     .sparse("mergedSteps", \.facts.mergedSteps), .sparse("coveredFields", \.facts.coveredFields),
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
@@ -41,8 +42,7 @@ extension Report: JSONRecord {
 
   public var json: JSON {
     let json = Self.keys.json(of: self)
-    guard spilledBytes > 0 else { return json }
-    // Once the search has spilled states to disk, it cannot tell how many new states each action has found.
+    guard !hasCountedNewStates else { return json }
     return json.replacing("actions", by: actions.map { $0.json.replacing("newStates", by: .null) }.json)
   }
 
@@ -62,6 +62,7 @@ extension Report: JSONRecord {
     copy.actions = shownActions
     copy.quantities = quantities.map(\.published)
     copy.fault?.frames = []
+    copy.facts.networkSets?.obstacle?.frames = []
     copy.fault?.trace = fault?.trace?.published
     for index in allocations.indices { copy.allocations[index].frames = [] }
     for index in properties.indices {

@@ -116,12 +116,14 @@ extension Report {
     if let steps = scenario?.steps { return "a scenario, \(counted(steps, "step")) taken" }
 
     let states =
-      reductions.contains("symmetry") ? counted(distinctStates, "orbit") : "\(grouped(distinctStates)) distinct"
+      reductions.contains("symmetry") ? counted(distinctStates, "orbit") : "\(distinctText) distinct"
     var parts = [
       states + (reductions.contains { $0 != "symmetry" } ? " in a reduced search" : ""),
-      "\(grouped(generatedStates)) generated", "depth \(depth)",
-      formatted(seconds: seconds + (markov?.seconds ?? 0)), formatted(bytes: peakMemory),
+      "\(generatedText) generated",
     ]
+    // The lower bound would only be the depth at which the network sets have taken over.
+    if facts.networkSets?.hasExactDepth != false { parts.append("depth \(depth)") }
+    parts += [formatted(seconds: seconds + (markov?.seconds ?? 0)), formatted(bytes: peakMemory)]
     if ranks.count > 1 { parts[parts.count - 1] += " on \(ranks.count) ranks" }
     if spilledBytes > 0 { parts.append("\(formatted(bytes: spilledBytes)) on disk") }
     if unexploredStates > 0 && verdict == .inconclusive { parts.append("\(grouped(unexploredStates)) not explored") }
@@ -167,7 +169,7 @@ extension Report {
     var rows = [["action", "enabled", "taken", "to new states"]]
     for action in shownActions {
       let name = action.name + (action.fault.map { " (fault: \($0))" } ?? "")
-      let newStates = spilledBytes > 0 ? "–" : grouped(action.coverage.newStates)
+      let newStates = hasCountedNewStates ? grouped(action.coverage.newStates) : "–"
       rows.append([name, grouped(action.coverage.enabled), grouped(action.coverage.taken), newStates])
     }
     return table(rows) + (facts.droppedRequests.isEmpty ? [] : ["steps that receive dropped requests are not counted"])

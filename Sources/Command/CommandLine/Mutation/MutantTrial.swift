@@ -77,7 +77,7 @@ struct MutantTrial {
   /// abandoned.
   private func budget(like report: Report) -> Budget {
     Budget(
-      states: report.distinctStates * 10 + 1000,
+      states: min(report.distinctStates, Int.max / 20) * 10 + 1000,
       milliseconds: Int((report.seconds + (report.markov?.seconds ?? 0)) * 10_000) + 2000)
   }
 

@@ -9,7 +9,7 @@ enum OptionName: String, CaseIterable, CustomStringConvertible {
   case precision, problems, reduce, replay, safety, sarif, save, scheduler, seed, selfCheck, shard, show, sieve
   case spill, storage, strategy, strict, symmetry, tables, threads, timeout, traceFormat, traceTo, verbose, walks
   case whyLarge, whyNot, with, witness
-  case independentWalks, noRewrite
+  case independentWalks, networkSets, noRewrite
 
   var description: String {
     self == .constants ? "-D" : "--" + rawValue.map { $0.isUppercase ? "-\($0.lowercased())" : "\($0)" }.joined()

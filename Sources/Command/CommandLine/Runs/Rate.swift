@@ -7,6 +7,6 @@ final class Rate {
     samples.append((seconds, count))
     while samples.count > 2, samples[1].seconds < seconds - Self.span { samples.removeFirst() }
     let time = seconds - samples[0].seconds
-    return time > 0 ? Int(Double(count - samples[0].count) / time) : 0
+    return time > 0 ? Int(min(1e18, Double(count - samples[0].count) / time)) : 0
   }
 }

@@ -56,9 +56,10 @@ extension FileResults {
     let others = [(unexpected, "not as expected"), (open, "inconclusive")].filter { $0.0 > 0 }.map { "\($0) \($1)" }
     let reports = models.compactMap(\.report)
     let seconds = reports.reduce(0) { $0 + $1.seconds + ($1.markov?.seconds ?? 0) }
+    let states = reports.reduce(0) { $0 + min($1.distinctStates, Int.max - $0) }
     return "\(counted(models.count, "model")), "
       + (others.isEmpty ? models.count == 1 ? "as expected" : "all as expected" : others.joined(separator: ", "))
-      + " (\(rounded(reports.reduce(0) { $0 + $1.distinctStates }, "state")), \(formatted(seconds: seconds)))"
+      + " (\(rounded(states, "state")), \(formatted(seconds: seconds)))"
   }
 
   /// A one-line summary, which is used for a file that passed when several files were checked.

@@ -107,4 +107,5 @@ public struct SearchOptions: Equatable, Sendable {
 
   package var searchThresholds = SearchThresholds()
   package var tables = TableThresholds()
+  package var networkSets: NetworkSetOptions = NetworkSetOptions()
 }

@@ -30,6 +30,7 @@ package struct RequestedFeatures: Equatable, Sendable {
     demand(.guardFilter, if: options.guardFilterUse == .always)
     prefer(.tables, if: options.tables.use == .auto)
     demand(.tables, if: options.tables.use == .always)
+    demand(.networkSets, if: options.networkSets.use == .always)
 
     if options.sumsSteps { circumstances.insert(.versionComparison) }
   }
@@ -53,6 +54,8 @@ package struct RequestedFeatures: Equatable, Sendable {
     prefer(.quantities, if: options.checksLiveness && !system.quantities.isEmpty)
     prefer(.lateRequests, if: options.dropsLateRequests && system.reductions.lateRequests != nil)
     prefer(.stepCache, if: options.tables.use != .never && system.suitsStepCache)
+    prefer(.networkSets, if: options.networkSets.use == .auto && !system.layout.networks.isEmpty)
+    if wanted.contains(.networkSets) && !system.hasSealableNetworks { circumstances.insert(.unsealableNetworks) }
 
     let hasCalls = system.reductions.callReduction?.isActive ?? (system.reductions.makeCallReduction != nil)
     prefer(.mergedCalls, if: options.mergesCalls && hasCalls)

@@ -20,7 +20,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
   case mergedCalls, covering
 
   // Optimisations that the search applies automatically.
-  case lateRequests, guardFilter, tables, stepCache
+  case lateRequests, guardFilter, tables, stepCache, networkSets
 
   /// The three reductions of `--reduce` that need an analysis of the compiled code.
   package static let reductions: [SearchFeature] = [.partialOrder, .deadFields, .deadMessages]
@@ -58,6 +58,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .guardFilter: "guard filter"
     case .tables: "transition cache"
     case .stepCache: "step cache"
+    case .networkSets: "network sets"
     }
   }
 
@@ -83,6 +84,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .minimization: "--minimize"
     case .guardFilter: "--sieve always"
     case .tables: "--tables always"
+    case .networkSets: "--network-sets always"
     case .chance, .erasure, .pooledValues, .view, .temporalProperties, .quantities, .lateRequests, .stepCache: nil
     }
   }
@@ -100,4 +102,8 @@ package enum SearchCircumstance: Sendable {
   case possibility
   /// The model expects an evaluation error.
   case expectedError
+  /// The search has to stop at a certain number of states.
+  case stateLimit
+  /// The model has no network, or some of its code works on the bytes of one.
+  case unsealableNetworks
 }

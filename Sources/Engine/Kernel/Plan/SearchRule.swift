@@ -45,7 +45,7 @@ package struct SearchRule: Sendable {
   }
 
   package static let all: [SearchRule] =
-    anyMessages + strategies + storage + reductions + checks + calls + shortcuts + stepCache
+    anyMessages + strategies + storage + reductions + checks + calls + shortcuts + stepCache + networkSets
 
   private static let anyMessages: [SearchRule] = [
     SearchRule(
@@ -229,5 +229,29 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.stepCache], with: [.guardFilter], .refusesExplicitRequests,
       "a search uses either the step cache or the guard filter, but not both"),
+  ]
+
+  private static let networkSets: [SearchRule] = [
+    SearchRule(
+      [.networkSets], in: .unsealableNetworks,
+      "they need one to seven networks that are fields of the state, and no services, counters, refinements or "
+        + "existentials"),
+    SearchRule(
+      [.networkSets], with: [.anyMessages, .depthFirst, .lossyStorage, .distribution, .checkpoints], .refuses,
+      "network sets have their own in-memory store and their own order"),
+    SearchRule(
+      [.networkSets], with: [.symmetry, .view, .mergedCalls, .covering, .lateRequests] + SearchFeature.reductions,
+      .turnsOff, "the reductions have to see the messages of every state"),
+    SearchRule(
+      [.networkSets], with: [.temporalProperties, .quantities, .chance], .turnsOff,
+      "temporal properties and probabilities need the steps of single states"),
+    SearchRule([.networkSets], in: .possibility, "an AlwaysPossible property needs the steps of single states"),
+    SearchRule(
+      [.networkSets], with: [.selfCheck, .minimization], .refuses, "the requested check has to run every step"),
+    SearchRule([.networkSets], in: .versionComparison, "a comparison of two versions runs every step"),
+    SearchRule([.networkSets], in: .stateLimit, "network sets cannot stop at a given number of states"),
+    SearchRule(
+      [.networkSets], with: [.guardFilter, .tables], .refusesExplicitRequests,
+      "the guard filter and the caches work on single states"),
   ]
 }

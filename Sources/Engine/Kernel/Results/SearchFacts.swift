@@ -11,6 +11,8 @@ package struct SearchFacts: Equatable, Sendable {
   package var tables: TableStatistics?
   /// The same for the step cache.
   package var stepCache: TableStatistics?
+  /// Nil if the search did not try network sets.
+  package var networkSets: NetworkSetStatistics?
   /// Whether the search ran flat code, and if not, why. Nil if the command did not consider a flat build.
   package var rewriting: Rewriting?
   /// The number of distinct states if messages are ignored. Set only by a search with any number of messages.

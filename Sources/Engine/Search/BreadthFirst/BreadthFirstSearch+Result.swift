@@ -29,6 +29,7 @@ extension BreadthFirstSearch {
     for workerState in workerStates { result.facts.statistics.add(workerState.pointee.statistics) }
     result.facts.tables = tableSupervisor?.tableStatistics
     result.facts.stepCache = stepCacheSupervisor?.statistics
+    result.facts.networkSets = networkSetSupervisor?.unusedStatistics
     result.searchMemory = byteCount
     let lossy = store as? any LossyStore
     result.loss = lossy?.loss

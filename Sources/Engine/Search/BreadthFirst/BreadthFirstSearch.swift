@@ -46,6 +46,10 @@ final class BreadthFirstSearch<Store: StateStore> {
   private(set) var tableSupervisor: TableSupervisor?
   /// The same for the step cache.
   private(set) var stepCacheSupervisor: StepCacheSupervisor?
+  /// Nil unless the plan uses network sets.
+  let networkSetSupervisor: NetworkSetSupervisor?
+  /// The network sets, once they have ended the search.
+  var finishedSets: NetworkSetSearch?
   /// If further checks run after the search, even a complete search needs a checkpoint.
   let isFollowedByChecks: Bool
   /// Nil unless the search is distributed.
@@ -108,6 +112,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     expanders = workers.map { Expander($0, store, arena) }
     workerStates = expanders.map(\.workerState)
     peers = connect?(workers)
+    networkSetSupervisor = plan.isOn(.networkSets) ? NetworkSetSupervisor(setup, control) : nil
 
     kept = KeptLevels([Frontier()], entryWords: arena.entryWords)
     findings = Findings(propertyCount: system.properties.count)
@@ -156,6 +161,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     liveness = other.liveness
     guardFilterFile = other.guardFilterFile
     peers = other.peers
+    networkSetSupervisor = other.networkSetSupervisor
     isFollowedByChecks = other.isFollowedByChecks
 
     self.kept = kept
@@ -222,6 +228,8 @@ final class BreadthFirstSearch<Store: StateStore> {
         control.pointee.request(bound)
         break
       }
+      tryNetworkSets()
+      if finishedSets != nil { return }
       passNarrowLevels()
       if !needsMigration { exploreLevel() }
       if needsMigration { return }
@@ -469,17 +477,21 @@ final class BreadthFirstSearch<Store: StateStore> {
     {
       ce_store(&control.pointee.rendezvous, 1)
     }
+    reportProgress()
+  }
 
-    if now >= nextReport, let report {
-      nextReport = now + .milliseconds(500)
-      var progress = Progress(
-        distinctStates: storedStates, generatedStates: counters.generatedStates, depth: depth,
-        queued: storedStates - counters.exploredStates, elapsed: elapsed,
-        property: liveness?.current.map { system.properties[$0].name }, activity: activity, memory: MachineMemory.peak)
-      progress.needsNoGuardFilter = activeCache != nil || system.hasPooledValues
-      progress.hardlyRunsCode = liveness?.isWanted != true && stepCacheSupervisor?.hardlyRunsCode == true
-      report(progress)
-    }
+  /// Reports the progress if that is due.
+  func reportProgress(adjusting adjust: (inout Progress) -> Void = { _ in }) {
+    guard let report, case let now = ContinuousClock.now, now >= nextReport else { return }
+    nextReport = now + .milliseconds(500)
+    var progress = Progress(
+      distinctStates: storedStates, generatedStates: counters.generatedStates, depth: depth,
+      queued: storedStates - counters.exploredStates, elapsed: elapsed,
+      property: liveness?.current.map { system.properties[$0].name }, activity: activity, memory: MachineMemory.peak)
+    progress.needsNoGuardFilter = activeCache != nil || system.hasPooledValues
+    progress.hardlyRunsCode = liveness?.isWanted != true && stepCacheSupervisor?.hardlyRunsCode == true
+    adjust(&progress)
+    report(progress)
   }
 
   var byteCount: Int { store.byteCount + arena.byteCount + system.poolBytes }

@@ -134,6 +134,12 @@ final class StepSampler: WorkerFeature {
     return hasFirstFiring
   }
 
+  /// Offers the steps of an action in a state that the network sets have found. The worker must be idle.
+  func offerSteps(of action: Int, in words: [UInt64]) {
+    state(ofSource: 0).update(from: words, count: stateWords)
+    _ = offerSteps(ofSource: 0) { $0 == action }
+  }
+
   // MARK: Readers of the clock and of random numbers
 
   /// Whether to call `offerReaders` for the block that has just been explored.
@@ -151,6 +157,12 @@ final class StepSampler: WorkerFeature {
       }
     }
     _ = ce_take_notable_read()
+  }
+
+  /// The same for a state that the network sets have found. The worker must be idle.
+  func offerReaders(in words: [UInt64]) {
+    state(ofSource: 0).update(from: words, count: stateWords)
+    offerReaders(among: 0..<1)
   }
 
   private func offerReads(of action: Int, inSource source: Int) {

@@ -30,11 +30,19 @@ struct CompiledParts {
     let hidesNetwork: Bool
     /// A crash does not count as a step in the deadlock check.
     let isCrash: Bool
+    /// Whether the action does nothing but lose a message.
+    let isLoss: Bool
   }
 
   struct Predicate {
     let holds: Closure
     let part: SpecificationPart
+  }
+
+  enum StepChecks: BitwiseCopyable {
+    case all, none
+    /// A position in `stepProperties`.
+    case only(Int)
   }
 
   /// The positions in `predicates` of the two that every system has. The invariants and goals follow them.
@@ -48,7 +56,7 @@ struct CompiledParts {
   /// The part that was called last, so that a stopped search can name an evaluation that never ends.
   let lastPart: UnsafeMutablePointer<SpecificationPart>
   let callCount: UnsafeMutablePointer<Int>
-  private let stepProperties: UnsafeMutableBufferPointer<Predicate>
+  let stepProperties: UnsafeMutableBufferPointer<Predicate>
   private let stateWords: Int
   private let unusedBytes: Blanks
 
@@ -61,7 +69,8 @@ struct CompiledParts {
         return Action(
           expand: Closure(of: action.expand), instanceCount: Closure(ofCount: action.instanceCount),
           takesMessage: takesMessage, network: system.network(of: action), choosesMessage: action.choiceOffset != nil,
-          hidesNetwork: action.takesMessage != nil && system.network(of: action) == nil, isCrash: action.isCrash)
+          hidesNetwork: action.takesMessage != nil && system.network(of: action) == nil, isCrash: action.isCrash,
+          isLoss: action.lossOffset != nil)
       })
 
     let fixed = [
@@ -106,8 +115,14 @@ struct CompiledParts {
   @inline(__always)
   func forEachSuccessor(
     of state: UnsafeRawPointer, action: Int, _ instances: Range<Int>, _ batch: SuccessorBatch,
-    _ body: (UnsafeMutablePointer<UInt64>, Int) -> Bool
+    checking checks: StepChecks = .all, _ body: (UnsafeMutablePointer<UInt64>, Int) -> Bool
   ) -> Bool {
+    let checked: Range<Int> =
+      switch checks {
+      case .all: stepProperties.indices
+      case .none: 0..<0
+      case .only(let position): position..<position + 1
+      }
     var next = instances.lowerBound
     while next >= 0 {
       batch.buffer.initialize(
@@ -123,7 +138,7 @@ struct CompiledParts {
 
       for index in 0..<SuccessorBatch.capacity &- batch.buffer.pointee.room {
         let successor = batch.states + index &* stateWords
-        for property in stepProperties {
+        for property in stepProperties[checked] {
           lastPart.pointee = property.part
           if evaluating({ property.holds.call(state.word, UnsafeRawPointer(successor).word) }) & 1 == 0 { return false }
         }

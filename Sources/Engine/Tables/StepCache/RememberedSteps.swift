@@ -264,7 +264,7 @@ final class RememberedSteps {
     switch runner.run(job) {
     case .done: return true
     case .failed: return nil
-    case .needsWholeState:
+    case .needsWholeState, .violation:
       count.pointee += 1
       return false
     }

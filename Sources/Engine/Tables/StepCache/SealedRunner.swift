@@ -40,6 +40,8 @@ struct NetworkAnswer {
 /// The networks are sealed, so the code can learn about the other messages only through `count` and `contains`, whose
 /// results the runner records. Any other access ends the evaluation. The result of a finished evaluation is therefore
 /// valid in every state with the same core, the same received message and the same recorded results.
+///
+/// For network sets, `NetworkQueries` gives and records the answers instead, and also allows predicates over messages.
 final class SealedRunner {
   /// Some instances of an action, or a predicate.
   struct Job {
@@ -49,11 +51,14 @@ final class SealedRunner {
     /// The ordinals of the action's instances to run.
     var first: Int = 0
     var limit: Int = .max
+    var checks: CompiledParts.StepChecks = .all
   }
 
   enum Outcome {
     case done
-    /// The result depends on the other messages in some other way, or a step violates a property.
+    /// A step violates a property.
+    case violation
+    /// The result depends on the other messages in some other way.
     case needsWholeState
     /// The specification has an evaluation error, or a value could not get a number.
     case failed
@@ -64,10 +69,13 @@ final class SealedRunner {
   let sent: FlatList<UInt16> = FlatList()
   let answers: FlatList<NetworkAnswer> = FlatList()
   private(set) var value: Bool = false
+  /// Whether the last `run` did not end, and was abandoned because the search was stopped.
+  private(set) var wasAbandoned: Bool = false
 
   private let parts: CompiledParts
   private let coder: ContentCoder
   private let sample: StepSample
+  private let queries: NetworkQueries?
   private let source: UnsafeMutablePointer<UInt64>
   private let record: UnsafeMutablePointer<UInt64>
   private let batch: SuccessorBatch
@@ -76,7 +84,11 @@ final class SealedRunner {
   private var job: Job = Job(index: 0)
   private var outcome: Outcome = .done
 
-  init(_ parts: CompiledParts, _ coder: ContentCoder, _ sample: StepSample, in memory: ScratchMemory) {
+  init(
+    _ parts: CompiledParts, _ coder: ContentCoder, _ sample: StepSample, _ queries: NetworkQueries? = nil,
+    in memory: ScratchMemory
+  ) {
+    self.queries = queries
     self.parts = parts
     self.coder = coder
     self.sample = sample
@@ -94,8 +106,13 @@ final class SealedRunner {
   /// Prepares to run code in a state. The state's list must stay in place until the last `run`.
   func begin(_ content: ContentCoder.Content, receiving message: UInt16?) {
     list = content.list
+    begin(core: content.core, receiving: message)
+  }
+
+  /// Prepares to run code whose `NetworkQueries` know the other messages.
+  func begin(core: Int, receiving message: UInt16?) {
     received = message
-    coder.write(core: content.core, to: source)
+    coder.write(core: core, to: source)
     if let message { coder.append(message, to: source) }
 
     let bytes = UnsafeMutableRawPointer(source).assumingMemoryBound(to: UInt8.self)
@@ -111,6 +128,23 @@ final class SealedRunner {
     return guarded { Unmanaged<SealedRunner>.fromOpaque($0!)._withUnsafeGuaranteedRef { $0.runJob() } }
   }
 
+  /// Runs a job that needs the whole state again, and returns the code addresses at which it ends.
+  func frames(of job: Job) -> [UInt64] {
+    self.job = job
+    var frames: [UInt64] = []
+    answering {
+      do throws(EvaluationError) { try catchingTraps { [self] in runJob() } } catch { frames = error.frames }
+    }
+    _ = ce_take_network_reflection()
+    return frames
+  }
+
+  /// How a network orders its messages in the core of the last `begin`.
+  func order(of network: Int) -> MessageNumbers.Order {
+    let offset = coder.messages.networks[network].transport
+    return MessageNumbers.Order(transport: UnsafeRawPointer(source).load(fromByteOffset: offset, as: UInt8.self))
+  }
+
   /// Returns nil if the number of instances depends on the messages in flight.
   func instanceCount(of action: Int) -> Int? {
     job = Job(index: action)
@@ -124,30 +158,48 @@ final class SealedRunner {
 
   /// This calls `ce_guard` itself, because `catchingTraps` allocates memory.
   private func guarded(_ body: @convention(c) (UnsafeMutableRawPointer?) -> Void) -> Outcome {
-    let context = Unmanaged.passUnretained(self).toOpaque()
     answers.removeAll()
     outcome = .done
 
-    ce_answer_network_queries(context) { context, transport, message in
-      Unmanaged<SealedRunner>.fromOpaque(context!)._withUnsafeGuaranteedRef { $0.answer(transport, message) }
-    }
     var fault = ce_fault()
-    ce_guard(body, context, &fault, false)
-    ce_answer_network_queries(nil, nil)
+    answering { ce_guard(body, Unmanaged.passUnretained(self).toOpaque(), &fault, false) }
+    wasAbandoned = fault.kind == CE_ENDLESS
 
     let hasReflected = ce_take_network_reflection()
-    if fault.kind == CE_OK { return hasReflected && outcome == .done ? .needsWholeState : outcome }
+    if fault.kind == CE_OK { return hasReflected && outcome != .failed ? .needsWholeState : outcome }
     return fault.kind == CE_SIGNAL && fault.signal == Signal.Kind.networkRead.rawValue ? .needsWholeState : .failed
   }
 
+  @inline(__always)
+  private func answering(_ body: () -> Void) {
+    ce_answer_network_queries(Unmanaged.passUnretained(self).toOpaque()) { context, transport, message, shown in
+      Unmanaged<SealedRunner>.fromOpaque(context!)._withUnsafeGuaranteedRef { $0.answer(transport, message, shown) }
+    }
+    if let queries {
+      ce_answer_network_filters(Unmanaged.passUnretained(queries).toOpaque()) { context, call, transport, value in
+        Unmanaged<NetworkQueries>.fromOpaque(context!)._withUnsafeGuaranteedRef { $0.filter(call, transport, value) }
+      }
+    }
+    body()
+    ce_answer_network_queries(nil, nil)
+    ce_answer_network_filters(nil, nil)
+  }
+
+  private func network(sealedAs transport: UInt8) -> Int {
+    queries?.network(sealedAs: transport) ?? Layout.NetworkSite.number(sealedAs: transport)
+  }
+
   /// - Parameter message: The argument of `contains`, or nil for `count`.
-  private func answer(_ transport: UInt8, _ message: UnsafeRawPointer?) -> Int {
-    let network = Layout.NetworkSite.number(sealedAs: transport)
+  private func answer(_ transport: UInt8, _ message: UnsafeRawPointer?, _ shown: Int) -> Int {
+    let network = network(sealedAs: transport)
     var answer = NetworkAnswer(isCount: message == nil, subject: UInt16(network))
     if let message {
       coder.messages.writeRecord(of: message, in: network, transport: transport, to: record)
       guard let number = coder.numbers.message(of: record) else { raiseSignal(.networkRead) }
+      if let queries { return queries.contains(number, transport) }
       answer.subject = number
+    } else if let queries {
+      return queries.count(transport, shown: shown)
     } else if MessageNumbers.Order(transport: transport) == .growing {
       // A message that was just sent would be counted twice if it is also among the others.
       raiseSignal(.networkRead)
@@ -163,24 +215,28 @@ final class SealedRunner {
   private func runJob() {
     if job.isPredicate { return value = parts.holds(job.index, in: source) }
     let instances = job.first..<job.limit
-    let isComplete = parts.forEachSuccessor(of: source, action: job.index, instances, batch) { successor, ordinal in
+    let isComplete = parts.forEachSuccessor(of: source, action: job.index, instances, batch, checking: job.checks) {
+      successor, ordinal in
       outcome = addStep(to: successor, ordinal: ordinal)
       return outcome == .done
     }
-    if !isComplete && outcome == .done { outcome = .needsWholeState }
+    if !isComplete && outcome == .done { outcome = .violation }
   }
 
   private func addStep(to successor: UnsafeMutablePointer<UInt64>, ordinal: Int) -> Outcome {
     // A network without its seal has been replaced as a whole.
     let bytes = UnsafeMutableRawPointer(successor).assumingMemoryBound(to: UInt8.self)
-    for (number, network) in coder.messages.networks.enumerated()
-    where Layout.NetworkSite.number(sealedAs: bytes[network.transport]) != number {
+    for (number, site) in coder.messages.networks.enumerated() where network(sealedAs: bytes[site.transport]) != number
+    {
       return .needsWholeState
     }
+    // If `removeAll` has hidden the received message, any copy in the successor was sent afterwards.
+    let removal = queries?.noteRemoval(in: bytes)
+    let isRemoved = received.map { removal?.contains($0) ?? false } ?? false
 
     // On a FIFO network, a message that stays in flight differs from one that is received and sent again.
-    var mayStay = received != nil
-    if let received, coder.messages.facts[Int(received)].order == .fifo {
+    var mayStay = received != nil && !isRemoved
+    if mayStay, let received, coder.messages.facts[Int(received)].order == .fifo {
       mayStay = !parts.takesMessage(action: job.index, ordinal: ordinal, in: source)
     }
 
@@ -192,7 +248,7 @@ final class SealedRunner {
       if mayStay && takesMessage && message == received { takesMessage = false } else { sent.append(message) }
     }
     // The step has either sent the message again, or restored a copy of the network that has it at the head of its link.
-    if isBack { return .needsWholeState }
+    if isBack && !isRemoved { return .needsWholeState }
     guard hasNumbers, let target = coder.numbers.core(of: successor) else { return .failed }
 
     steps.append(

@@ -106,6 +106,7 @@ final class EventChannel: Sendable {
       queued: progress.queued, seconds: progress.elapsed / .seconds(1), memory: progress.memory,
       property: progress.property, activity: progress.activity?.message)
     event.statesOfRanks = progress.statesOfRanks
+    event.coreCount = progress.coreCount
     event.needsNoGuardFilter = progress.needsNoGuardFilter
     event.hardlyRunsCode = progress.hardlyRunsCode
     event.suggestions = suggestions?.json

@@ -126,7 +126,7 @@ extension Action {
     table = ActionTable(name, file, line, .overflow, eachMessageOf: network) { source, buffer, first, last in
       InstanceLoop<State>.explore(
         source, buffer, first, last,
-        count: network.of(source).pointee.choiceCount > limit ? network.of(source).pointee.choiceCount : 0,
+        count: network.of(source).pointee.count > limit ? network.of(source).pointee.elements.count : 0,
         isEnabled: { s, k in network.of(s).pointee.isDeliverable(at: k) },
         effect: { s, _, k in network.of(s).pointee.removeMessage(at: k) })
     }

@@ -43,7 +43,7 @@ extension ValueMessage {
 @frozen
 public struct Network<let capacity: Int, Message: ValueMessage> {
   @usableFromInline var elements: Elements<capacity, Message>
-  @usableFromInline let markedTransport: MarkedTransport
+  @usableFromInline var markedTransport: MarkedTransport
 
   /// Creates a network with no messages in flight.
   @inlinable
@@ -64,7 +64,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
 
     // On a sealed network, the search supplies the number of other messages. A negative answer makes the count at most
     // 0, which disables any upper bound on it.
-    let others = ce_query_network(markedTransport.raw, nil)
+    let others = ce_query_network(markedTransport.raw, nil, elements.count)
     return others < 0 ? others &+ 1 : others &+ elements.count
   }
 
@@ -90,14 +90,31 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   @inlinable
   func isAmongOtherMessages(_ message: Message) -> Bool {
     if _isPOD(Message.self) && !Message.holdsHandles {
-      return withUnsafePointer(to: message) { ce_query_network(markedTransport.raw, $0) } != 0
+      return withUnsafePointer(to: message) { ce_query_network(markedTransport.raw, $0, 0) } != 0
     }
-    return withImage(of: message) { ce_query_network(markedTransport.raw, $0) } != 0
+    return withImage(of: message) { ce_query_network(markedTransport.raw, $0, 0) } != 0
+  }
+
+  /// Lets the search apply a predicate to the messages that a sealed network does not show.
+  @inlinable @inline(__always)
+  func filterOtherMessages(_ call: ce_filter_call, by predicate: (Message) -> Bool) -> Int {
+    // The code that reads compiled specifications stops at this call, and so never meets the loop.
+    _ = ce_filter_network(CE_FILTER_BEGIN, markedTransport.raw, 0)
+    Self.apply(predicate, toOtherMessagesOf: markedTransport.raw)
+    return ce_filter_network(call, markedTransport.raw, elements.count)
+  }
+
+  @inlinable @inline(never)
+  static func apply(_ predicate: (Message) -> Bool, toOtherMessagesOf transport: UInt8) {
+    var isMatch = false
+    while let image = UnsafeRawPointer(bitPattern: ce_filter_network(CE_FILTER_NEXT, transport, isMatch ? 1 : 0)) {
+      isMatch = predicate(Message.holdsHandles ? Images.loadPooled(image) : loadImage(image))
+    }
   }
 
   @inlinable
   public func contains(where predicate: (Message) -> Bool) -> Bool {
-    markedTransport.allowLooking()
+    if _slowPath(markedTransport.isSealed), filterOtherMessages(CE_FILTER_CONTAINS, by: predicate) != 0 { return true }
     return elements.contains(where: predicate)
   }
 
@@ -106,8 +123,8 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
 
   @inlinable
   public func count(where predicate: (Message) -> Bool) -> Int {
-    markedTransport.allowLooking()
-    return elements.count(where: predicate)
+    let others = _slowPath(markedTransport.isSealed) ? filterOtherMessages(CE_FILTER_COUNT, by: predicate) : 0
+    return others &+ elements.count(where: predicate)
   }
 
   /// Adds a message to the network.
@@ -145,7 +162,10 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   /// Drops every message that satisfies the predicate, for example those in the buffers of a crashed node.
   @inlinable
   public mutating func removeAll(where predicate: (Message) -> Bool) {
-    markedTransport.allowLooking()
+    if _slowPath(markedTransport.isSealed) {
+      let marks = filterOtherMessages(CE_FILTER_REMOVE, by: predicate)
+      markedTransport = MarkedTransport(raw: UInt8(truncatingIfNeeded: marks))
+    }
     guard Message.holdsHandles else { return elements.removeAll(where: predicate) }
     let old = elements
     elements = Self.noMessages()

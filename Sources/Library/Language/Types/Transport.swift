@@ -61,6 +61,9 @@ struct MarkedTransport: BitwiseCopyable {
   init(_ transport: Transport) { raw = transport.raw }
 
   @inlinable
+  init(raw: UInt8) { self.raw = raw }
+
+  @inlinable
   var unmarked: Transport { Transport(raw: raw & 15) }
 
   @inlinable

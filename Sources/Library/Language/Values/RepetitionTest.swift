@@ -1,3 +1,4 @@
+import CDistCheckEngine
 import DistCheckKernel
 import Synchronization
 
@@ -32,7 +33,9 @@ final class RepetitionTest: Sendable {
 
     let samples = isPositive ? positiveSamples.load(ordering: .relaxed) : negativeSamples.load(ordering: .relaxed)
     let distance: UInt64 = 1 << UInt64(min(Self.lastStage, max(0, samples - Self.denseSamples) / Self.samplesPerStage))
-    return cache.randomWord() & (distance - 1) == 0 || hasFailed.load(ordering: .relaxed)
+    // The network sets repeat an evaluation themselves if it applies predicates, and expect the same calls each time.
+    return (cache.randomWord() & (distance - 1) == 0 || hasFailed.load(ordering: .relaxed))
+      && !ce_has_filtered_network()
   }
 
   /// - Parameter isSame: Repeats the evaluation, and compares the result with the first one.

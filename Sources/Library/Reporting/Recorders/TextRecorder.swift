@@ -142,7 +142,7 @@ public final class TextRecorder: Recorder {
         + report.quantityLines(style)
         + report.remarks(style), indent: 4)
     if options.showsPlan {
-      say((report.facts.plan.lines + [report.facts.rewriting?.text].compactMap(\.self)).map(style.dim), indent: 4)
+      say((report.finalPlan.lines + [report.facts.rewriting?.text].compactMap(\.self)).map(style.dim), indent: 4)
     }
     for quantity in report.quantities { showSchedules(of: quantity, context) }
 
@@ -257,7 +257,7 @@ public final class TextRecorder: Recorder {
     if let row = sweep?.rows.count { sweep?.quantities[row] = report.quantities.filter { $0.verdict != .leftOut } }
     sweep?.rows.append(
       context.values.map(\.value) + [
-        verdict, grouped(report.distinctStates), grouped(report.generatedStates), "\(report.depth)",
+        verdict, report.distinctText, report.generatedText, report.depthText,
         formatted(seconds: report.seconds), formatted(bytes: report.peakMemory),
       ])
   }

@@ -290,7 +290,8 @@ package final class Interpreter {
     }
 
     if let name {
-      if name == "ce_begin_failure" || name.hasPrefix("$s15DistCheckKernel11raiseSignal") { return nil }
+      if name == "ce_begin_failure" || name == "ce_filter_network" { return nil }
+      if name.hasPrefix("$s15DistCheckKernel11raiseSignal") { return nil }
       if ["$s15DistCheckKernel20specificationFailure", "$ss17_assertionFailure"].contains(where: name.hasPrefix) {
         return nil
       }

@@ -63,7 +63,9 @@ extension Executor {
 
   /// The error message if the call reports an evaluation error, and otherwise nil.
   private func failure(_ call: Call, _ memory: Memory) throws(Untranslatable) -> String? {
-    if call.name == "ce_query_network" || call.name.hasPrefix("$s15DistCheckKernel11raiseSignal") {
+    if ["ce_query_network", "ce_filter_network"].contains(call.name)
+      || call.name.hasPrefix("$s15DistCheckKernel11raiseSignal")
+    {
       return "a read of a value that distcheck has left out"
     }
 

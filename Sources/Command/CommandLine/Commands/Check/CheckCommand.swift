@@ -111,6 +111,15 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       valueName: "when"))
   var tables: ShortcutUse?
 
+  @Option(
+    help: ArgumentHelp(
+      """
+      When to treat all networks of a state as one set: auto (if that finds states far faster), always or never. The \
+      verdict and the counts stay the same.
+      """,
+      valueName: "when"))
+  var networkSets: ShortcutUse?
+
   /// For tests: limits the transition cache to this many rows, and compares every state with the compiled code.
   @Option(help: .private) var tableRows: Int?
   /// For tests: every n-th action bypasses the transition cache, and runs as compiled code.
@@ -250,7 +259,9 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       .anyMessages, .reduce, .analyzeFirst, .lossy, .strategy, .spill, .checkpoint, .checkpointEvery, .continue, .shard,
       .distributed,
     ],
-    "THE ENGINE": [.optimize, .noRewrite, .tables, .sieve, .storage, .selfCheck, .noSelfCheck, .keepLateRequests],
+    "THE ENGINE": [
+      .optimize, .noRewrite, .networkSets, .tables, .sieve, .storage, .selfCheck, .noSelfCheck, .keepLateRequests,
+    ],
   ]
 
   /// The options that checkpoints, shards and `refuseCombinations` refer to.
@@ -283,7 +294,8 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       Setting(.whyLarge, whyLarge, .search, .detailed), Setting(.sieve, sieve, .search),
       Setting(.keepLateRequests, keepLateRequests, .search, .shared, .saved),
       Setting(.noRewrite, rewrite.noRewrite, .search, .saved, .free),
-      Setting(.tables, tables, .search), Setting(.distributed, distributed.isSet, .search, .detailed),
+      Setting(.networkSets, networkSets, .search), Setting(.tables, tables, .search),
+      Setting(.distributed, distributed.isSet, .search, .detailed),
       Setting(.shard, shard.value, .search), Setting(.verbose, verbose.isSet, .detailed), Setting(.list, list),
       Setting(.replay, replay), Setting(.whyNot, whyNot), Setting(.explainGuards, explainGuards),
       Setting(.json, json.isSet), Setting(.full, full.isSet), Setting(.lanes, exports.lanes),
@@ -386,6 +398,9 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     options.tables.use = tables ?? .auto
     if let tableRows { options.tables = TableThresholds(rows: tableRows) }
     if let directEvery { options.tables.directInterval = directEvery }
+    options.networkSets.use = networkSets ?? .auto
+    // Only programs need the exact depth, and they read it from JSON.
+    if !json.isSet { options.networkSets.exactDepthLimit = 0 }
 
     if let checkpoint {
       options.checkpoint = CheckpointOptions(folder: checkpoint)

@@ -152,6 +152,10 @@ extension FileCheck {
     reporter.record(.checked(report, context), of: search)
     checked.comparison?.shown = (report, context)
     if job.demandsTables { noteMissingTables(report) }
+    if job.search.options.networkSets.use == .always, let reason = report.reasonAgainstNetworkSets {
+      Terminal.complain(
+        "\(file.path): \(report.model): despite --network-sets always, the search was explicit, because \(reason)")
+    }
   }
 
   private func noteMissingTables(_ report: Report) {

@@ -51,6 +51,13 @@ struct ModelSearch: Sendable {
     report.facts.rewriting = report.facts.rewriting ?? compiled.runner.unusedRewriting
     let reason = Attempt.Reason(report.fault)
     if let fault = report.fault { report.fault = await compiled.runner.locate(fault, in: compiled.program) }
+    if let obstacle = report.facts.networkSets?.obstacle, !obstacle.frames.isEmpty {
+      var read = Report.Fault.blank
+      read.frames = obstacle.frames
+      read = await compiled.runner.locate(read, in: compiled.program)
+      report.facts.networkSets?.obstacle?.line = read.line ?? obstacle.line
+      if read.line != nil { report.facts.networkSets?.obstacle?.file = read.file }
+    }
     report.allocations = await compiled.runner.locate(report.allocations, in: compiled.program)
     return Attempt.Outcome(report, unless: reason)
   }
@@ -183,7 +190,8 @@ struct ModelSearch: Sendable {
       // A narrow terminal cuts off the end, so the reason why the counts stand still comes first.
       let parts: [String?] = [
         progress.property.map { "checking \"\($0)\"" }, progress.activity, "\(grouped(progress.distinctStates)) states",
-        "\(grouped(perSecond))/s", "depth \(progress.depth)", "\(grouped(progress.queued)) queued",
+        "\(grouped(perSecond))/s", progress.coreCount != nil && progress.depth == 0 ? nil : "depth \(progress.depth)",
+        progress.coreCount.map { "\(grouped($0)) cores" } ?? "\(grouped(progress.queued)) queued",
         formatted(bytes: progress.memory), formatted(seconds: progress.seconds),
       ]
       return parts.compactMap { $0 }.joined(separator: ", ") + Self.balance(progress.statesOfRanks)

@@ -1,0 +1,20 @@
+/// Controls when a search treats all networks of a core as one set. No verdict and no count depends on these numbers.
+package struct NetworkSetOptions: Equatable, Sendable {
+  package var use: ShortcutUse = .auto
+  /// A search with at most this many states has to give the exact depth, which takes a slower pass by levels.
+  package var exactDepthLimit: Int = 1_000_000_000
+  /// The number of states that the explicit search stores before `auto` tries network sets.
+  package var leastStates: Int = 8_192
+
+  // Tests make the following numbers small.
+
+  /// The number of nodes below which no garbage is collected.
+  package var leastCollected: Int = 1 << 19
+  /// A predicate is evaluated on all known messages if there are no more than this.
+  package var maxCandidates: Int = 256
+  package var maxCores: Int = 1 << 27
+  /// The total length of the random walks that test a small search.
+  package var leastWalkedSteps: Int = 400
+
+  package init() {}
+}

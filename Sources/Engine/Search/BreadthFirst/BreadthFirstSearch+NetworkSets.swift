@@ -1,0 +1,96 @@
+import DistCheckKernel
+import DistCheckRuntime
+import DistCheckTables
+
+extension BreadthFirstSearch {
+  /// Gives the network sets their turn between two levels. If they end the search, they become its `finishedSets`.
+  func tryNetworkSets() {
+    guard let supervisor = networkSetSupervisor, next.isEmpty, !isAnyWorkerBusy else { return }
+    let explicit = NetworkSetSupervisor.ExplicitSearch(
+      counters: counters, depth: depth, byteCount: byteCount,
+      reachedGoals: Set(system.properties.indices.filter { findings.properties[$0] != nil }))
+
+    let hasEnded = supervisor.takeTurn(after: explicit) { sets in
+      for state in sets.takeReaders() { workers[0].sampler.offerReaders(in: state) }
+      reportProgress { progress in
+        progress.distinctStates = max(progress.distinctStates, Int(clamping: sets.knownStateCount ?? sets.stateCount))
+        progress.depth = sets.depth ?? 0
+        progress.coreCount = sets.coreCount
+        progress.needsNoGuardFilter = true
+        progress.hardlyRunsCode = false
+      }
+    }
+    tableSupervisor?.trial.skipTime()
+    stepCacheSupervisor?.trial.skipTime()
+    guard hasEnded, let sets = supervisor.search else { return }
+    finishedSets = sets
+
+    // The tests for determinism and hidden inputs need the steps that only the sets have taken.
+    guard sets.status == .finished else { return }
+    for firing in sets.sample.contents.all { workers[0].sampler.offerSteps(of: firing.choice.action, in: firing.state) }
+    checkSamplesAtEnd()
+    gatherFindings()
+  }
+
+  /// The result of a search that the network sets have ended.
+  func result(of sets: NetworkSetSearch, _ supervisor: NetworkSetSupervisor, wantedWitnesses: Set<String>)
+    -> CheckResult
+  {
+    let isFinished = sets.status == .finished
+    let explicit = totals
+    var result = CheckResult(system, isFinished ? sets.coverage : explicit.coverage)
+    var statistics = NetworkSetStatistics()
+    statistics.cores = sets.coreCount
+    statistics.hasExactDepth = isFinished && sets.depth != nil
+    statistics.hasCountedSteps = isFinished
+    result.facts.networkSets = statistics
+
+    control.pointee.beginPhase()
+    result.elapsed = elapsed
+    result.unfinished = sets.unfinished?.name(in: system)
+    result.distinctStates = max(explicit.storedStates, Int(clamping: sets.knownStateCount ?? sets.stateCount))
+    // Each distinct state has been generated at least once.
+    result.generatedStates = isFinished ? sets.generatedCount : max(explicit.generatedStates, result.distinctStates)
+    result.depth = max(depth, sets.depth ?? 0)
+    result.unexploredStates = Int(clamping: sets.unexploredCount)
+    result.statesOutsideConstraint = isFinished ? sets.excludedCount : explicit.statesOutsideConstraint
+    result.stateBits = packing.bits
+    result.searchMemory = byteCount + sets.byteCount
+
+    result.isComplete = isFinished && sets.isComplete
+    result.stopReason = isFinished ? (sets.isCut ? .maxDepth : nil) : stopReason
+    if result.isComplete { for index in result.properties.indices { result.properties[index].verdict = .holds } }
+
+    var found = supervisor.findings
+    found.merge(findings)
+    let report = FindingsReport(system: system, findings: found, wantedWitnesses: wantedWitnesses, control: control) {
+      [system, control] positions in
+      positions.map { position in
+        sets.path(to: system.packing.unpack(position.source.state), depth: position.source.depth)
+          .flatMap { Path(through: $0.map(system.packing.pack), of: system, control: control) }?
+          .extended(to: position)
+      }
+    }
+    report.add(to: &result)
+
+    if !isFinished, let suspicion = sets.suspicion { result.remarks += remark(on: suspicion) }
+    var stopping = explicit.stopping
+    stopping.add(
+      StoppingFacts(isRestricted: !sets.mayStopEverywhere, stall: sets.stall.map { .init(depth: $0, action: $1) }))
+    stopping.add(to: &result, system)
+    result.peakMemory = MachineMemory.peak
+    return result
+  }
+
+  private func remark(on suspicion: SetFinding.Kind) -> [(location: SourceLocation, text: String)] {
+    let subject: String =
+      switch suspicion {
+      case .deadlock: "a deadlock"
+      case .property(let index): "a violation of \(SpecificationPart.property(index).name(in: system))"
+      case .step(let part, isError: false): "a violation of \(part.name(in: system))"
+      case .error(let part), .step(let part, isError: true): "an evaluation error in \(part.name(in: system))"
+      }
+    let text = "the search has met \(subject), but was stopped before it had found a path to confirm that"
+    return system.actions.prefix(1).map { ($0.location, text) }
+  }
+}

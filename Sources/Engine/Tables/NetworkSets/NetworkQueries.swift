@@ -1,0 +1,294 @@
+internal import CDistCheckEngine
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Answers what a `SealedRunner`'s code asks about the other messages, for one list of a set, and records the answers
+/// as conditions. The evaluation has the same result for every list that meets these conditions.
+///
+/// A predicate is evaluated on *candidates*: the messages that might be in flight. The result then also has the
+/// condition that no other message is. After `removeAll`, a network gets a spare seal that stands for a *view*, in which
+/// the removed messages are hidden. A copy of the network keeps its own seal.
+final class NetworkQueries {
+  /// A list has from `least` to `most` messages of a filter.
+  struct Condition: Equatable, BitwiseCopyable {
+    let filter: UInt32
+    var least: UInt16
+    var most: UInt16
+  }
+
+  /// Why `NetworkQueries` has ended an evaluation.
+  enum Refusal: String {
+    case sideEffect = "passes the network a predicate that has a side effect"
+    case nesting = "nests two predicates over messages"
+    case tooManyViews = "calls removeAll with too many different predicates"
+    case countAfterSending = "counts the messages of a growing network after it has changed"
+  }
+
+  private struct View: Equatable {
+    let network: Int
+    var hidden: UInt32 = 0
+  }
+
+  let conditions: FlatList<Condition> = FlatList()
+  /// For each step of the run, the filter of the messages that it has removed.
+  let removals: FlatList<UInt32> = FlatList()
+  private(set) var refusal: Refusal?
+  /// Whether the candidates are only the messages of the set. Otherwise they are all known messages, which makes
+  /// results last longer, and gives different cores the same filters.
+  var usesFewCandidates: Bool = false
+
+  private let diagrams: Diagrams
+  private let filters: MessageFilters
+  private let messages: MessageNumbers
+  private var set: Diagram = .silent
+  private var received: UInt16?
+  private let list: FlatList<UInt16> = FlatList()
+  private var hasList: Bool = false
+  private let views: FlatList<View> = FlatList()
+
+  private let candidates: FlatList<UInt16> = FlatList()
+  /// The messages on which a predicate has failed, and that are not in the list.
+  private let excluded: FlatList<UInt16> = FlatList()
+  private let verdicts: FlatList<Bool> = FlatList()
+  /// The number of candidates that the running predicate has been given, or nil if none is running.
+  private var given: Int?
+  /// The matching messages of each predicate of the run.
+  private let matches: FlatList<UInt32> = FlatList()
+  /// The number of `matches` that have been used again, or nil if the run evaluates predicates.
+  private var replayed: Int?
+  private(set) var evaluationCount: Int = 0
+
+  init(_ diagrams: Diagrams, _ filters: MessageFilters) {
+    self.diagrams = diagrams
+    self.filters = filters
+    messages = diagrams.messages
+  }
+
+  deinit {
+    for list in [list, candidates, excluded] { list.deallocate() }
+    for list in [removals, matches] { list.deallocate() }
+    conditions.deallocate()
+    views.deallocate()
+    verdicts.deallocate()
+  }
+
+  // MARK: Runs
+
+  /// - Parameter others: The lists for which a result is needed, without the received message.
+  func begin(_ others: Diagram, receiving message: UInt16?) {
+    set = others
+    received = message
+    hasList = false
+    excluded.removeAll()
+  }
+
+  /// The list for which the queries are answered. Taking short lists first lets ranges of counts grow without gaps.
+  var witness: FlatList<UInt16> {
+    if !hasList { diagrams.pickShortest(of: set, into: list) }
+    hasList = true
+    return list
+  }
+
+  var hasUsedPredicates: Bool { matches.count > 0 }
+
+  func beginRun() {
+    conditions.removeAll()
+    matches.removeAll()
+    replayed = nil
+    resetRun()
+  }
+
+  /// Prepares to repeat the last run without calling its predicates on the candidates. If its result changes, they
+  /// have side effects.
+  func beginReplay() {
+    replayed = 0
+    resetRun()
+  }
+
+  private func resetRun() {
+    refusal = nil
+    given = nil
+    removals.removeAll()
+    views.removeAll()
+    for network in messages.networks.indices { views.append(View(network: network)) }
+  }
+
+  /// After an evaluation error in a predicate, excludes its candidate if that message is not in flight.
+  ///
+  /// - Returns: Whether the run has to be repeated.
+  func excludesFailedCandidate() -> Bool {
+    guard let given, given > 0 else { return false }
+    let message = candidate(given - 1)
+    guard witness.elements.contains(message) else {
+      excluded.append(message)
+      return true
+    }
+    filters.list(message)
+    _ = answer(filters.takeListed(), isExact: false)
+    return false
+  }
+
+  // MARK: Seals
+
+  /// The network that a seal belongs to, or -1 if the transport is not sealed.
+  func network(sealedAs transport: UInt8) -> Int {
+    let number = Layout.NetworkSite.number(sealedAs: transport)
+    return views.indices.contains(number) ? views[number].network : -1
+  }
+
+  private func view(sealedAs transport: UInt8) -> View { views[Layout.NetworkSite.number(sealedAs: transport)] }
+
+  /// Adds the messages that a successor's networks hide to `removals`, and returns them.
+  func noteRemoval(in successor: UnsafePointer<UInt8>) -> MessageFilter {
+    if views.count > messages.networks.count {
+      for site in messages.networks { filters.list(filter: view(sealedAs: successor[site.transport]).hidden) }
+    }
+    removals.append(filters.takeListed())
+    return filters[removals[removals.count - 1]]
+  }
+
+  // MARK: Queries
+
+  /// - Parameter shown: The number of messages in the sealed network itself.
+  func count(_ transport: UInt8, shown: Int) -> Int {
+    requireDistinctMessages(transport, shown: shown)
+    return answer(visibleMessages(in: view(sealedAs: transport)), isExact: true)
+  }
+
+  func contains(_ message: UInt16, _ transport: UInt8) -> Int {
+    if filters[view(sealedAs: transport).hidden].contains(message) { return 0 }
+    filters.list(message)
+    return answer(filters.takeListed(), isExact: false)
+  }
+
+  /// On a growing network, a message that was just sent would be counted twice if it is also among the others.
+  private func requireDistinctMessages(_ transport: UInt8, shown: Int) {
+    guard MessageNumbers.Order(transport: transport) == .growing, shown > 0 else { return }
+    let view = view(sealedAs: transport)
+    let showsReceived = received.map { messages.facts[Int($0)].network == view.network } ?? false
+    if shown > 1 || !showsReceived || view.hidden != 0 { refuse(.countAfterSending) }
+  }
+
+  private func visibleMessages(in view: View) -> UInt32 {
+    filters.list(filter: view.hidden)
+    return filters.takeUnlisted(in: view.network)
+  }
+
+  private func countInWitness(_ number: UInt32) -> UInt16 {
+    let filter = filters[number]
+    return UInt16(witness.elements.count(where: filter.contains))
+  }
+
+  private func answer(_ filter: UInt32, isExact: Bool) -> Int {
+    guard filter != 0 else { return 0 }
+    let count = isExact ? countInWitness(filter) : min(1, countInWitness(filter))
+    require(Condition(filter: filter, least: count, most: isExact || count == 0 ? count : .max))
+    return Int(count)
+  }
+
+  private func require(_ condition: Condition) {
+    if replayed == nil && !conditions.elements.contains(condition) { conditions.append(condition) }
+  }
+
+  private func refuse(_ reason: Refusal) -> Never {
+    refusal = reason
+    raiseSignal(.networkRead)
+  }
+
+  // MARK: Predicates
+
+  /// Serves a call of `ce_filter_network`.
+  func filter(_ call: ce_filter_call, _ transport: UInt8, _ value: Int) -> Int {
+    switch call {
+    case CE_FILTER_BEGIN: beginPredicate(on: view(sealedAs: transport))
+    case CE_FILTER_NEXT: return Int(bitPattern: nextCandidate(afterMatch: value != 0))
+    case CE_FILTER_CONTAINS: return answer(endPredicate(on: view(sealedAs: transport)), isExact: false)
+    case CE_FILTER_COUNT:
+      let matching = endPredicate(on: view(sealedAs: transport))
+      requireDistinctMessages(transport, shown: value)
+      return answer(matching, isExact: true)
+    default: return Int(transport & 15 | sealAfterRemoval(from: view(sealedAs: transport), shown: value))
+    }
+    return 0
+  }
+
+  private func beginPredicate(on view: View) {
+    if given != nil { refuse(.nesting) }
+    given = 0
+    candidates.removeAll()
+    verdicts.removeAll()
+    guard replayed == nil else { return }
+
+    var possible = filters[filters.takeUnlisted(in: view.network)]
+    if usesFewCandidates {
+      diagrams.forEachMessage(in: set) { message, _ in filters.list(message) }
+      if let received { filters.list(received) }
+      possible = filters[filters.takeListed()]
+    }
+    let hidden = filters[view.hidden]
+    for message in 0..<UInt16(messages.count)
+    where possible.contains(message) && messages.facts[Int(message)].network == view.network
+      && !hidden.contains(message) && !excluded.elements.contains(message)
+    {
+      candidates.append(message)
+    }
+  }
+
+  /// The candidates are given twice, the second time backwards. That exposes a predicate that remembers its calls.
+  private func candidate(_ index: Int) -> UInt16 { candidates[min(index, 2 * candidates.count - 1 - index)] }
+
+  private func nextCandidate(afterMatch isMatch: Bool) -> UnsafeRawPointer? {
+    let index = given ?? 0
+    if index > candidates.count {
+      if verdicts[2 * candidates.count - index] != isMatch { refuse(.sideEffect) }
+    } else if index > 0 {
+      verdicts.append(isMatch)
+    }
+    guard index < 2 * candidates.count else { return nil }
+    given = index + 1
+    evaluationCount &+= 1
+    return messages.bytes(of: candidate(index))
+  }
+
+  /// Returns the filter of the matching messages.
+  private func endPredicate(on view: View) -> UInt32 {
+    given = nil
+    if let index = replayed {
+      guard index < matches.count else { refuse(.sideEffect) }
+      replayed = index + 1
+      return matches[index]
+    }
+
+    for message in candidates.elements { filters.list(message) }
+    filters.list(filter: view.hidden)
+    require(Condition(filter: filters.takeUnlisted(in: view.network), least: 0, most: 0))
+
+    for index in candidates.indices where verdicts[index] { filters.list(candidates[index]) }
+    matches.append(filters.takeListed())
+    return matches[matches.count - 1]
+  }
+
+  private func sealAfterRemoval(from view: View, shown: Int) -> UInt8 {
+    let matching = endPredicate(on: view)
+    if shown > 0 { requireRoom(for: shown, in: view) }
+
+    filters.list(filter: matching)
+    filters.list(filter: view.hidden)
+    let next = View(network: view.network, hidden: filters.takeListed())
+    if let known = views.elements.firstIndex(of: next) { return Layout.NetworkSite.seal(number: known) }
+    guard views.count < Layout.NetworkSite.sealLimit else { refuse(.tooManyViews) }
+    views.append(next)
+    return Layout.NetworkSite.seal(number: views.count - 1)
+  }
+
+  /// The messages that were sent before a removal must have fitted into the network.
+  private func requireRoom(for shown: Int, in view: View) {
+    let visible = visibleMessages(in: view)
+    let room = UInt16(messages.networks[view.network].capacity - shown)
+    guard countInWitness(visible) <= room else {
+      _ = answer(visible, isExact: true)
+      specificationFailure(EvaluationError.fullNetwork, messages.networks[view.network].capacity)
+    }
+    require(Condition(filter: visible, least: 0, most: room))
+  }
+}

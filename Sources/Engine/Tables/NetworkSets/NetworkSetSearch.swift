@@ -1,0 +1,188 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// A search that keeps the cores explicit, and all networks of a core as one decision diagram.
+///
+/// It runs on one thread, a little at a time, so that its caller can compare it with an explicit search.
+/// Documentation/Engine/NetworkSets.md describes the method.
+package final class NetworkSetSearch {
+  package enum Status: Equatable {
+    case running
+    /// All states have been explored, or those up to a finding or to the bound on the depth.
+    case finished
+    /// The search's control has stopped it.
+    case stopped
+    case outOfMemory
+    case givenUp(NetworkSetStatistics.Obstacle)
+  }
+
+  package private(set) var status: Status = .running
+  /// The memory that this search may use.
+  package var maxBytes: Int
+  /// The finding that has ended the sweep, and for which the levels have to give a path.
+  package private(set) var suspicion: SetFinding.Kind?
+  /// The number of all states, if the sweep has found them, and the levels only have to give the depth.
+  package private(set) var knownStateCount: UInt64?
+
+  private let model: SetModel
+  private let sets: ReachedSets
+  private let options: NetworkSetOptions
+  private let extent: SearchExtent
+  private let reachedGoals: Set<Int>
+  private var pass: any SetPass
+  private var levels: LevelPass?
+  private var tally: SetTally?
+  private var initialStates: ArraySlice<[UInt64]>
+  private var excludedInitialStates: UInt64 = 0
+  private var workBeforePass: Int = 0
+
+  /// - Parameters:
+  ///   - reachedGoals: The `sometimes` properties that have a witness already.
+  ///   - needsPaths: Whether `path(to:depth:)` may be called for a witness.
+  package init(
+    _ system: TransitionSystem, _ options: NetworkSetOptions, _ extent: SearchExtent,
+    _ control: UnsafeMutablePointer<SearchControl>, maxBytes: Int, reachedGoals: Set<Int>, needsPaths: Bool
+  ) throws(OutOfMemory) {
+    model = try SetModel(system, options, control, maxBytes: maxBytes)
+    sets = try ReachedSets(model.diagrams, maxBytes: maxBytes)
+    self.options = options
+    self.extent = extent
+    self.maxBytes = maxBytes
+    self.reachedGoals = reachedGoals
+    initialStates = system.initialStates[...]
+    pass = Sweep(model, sets, SetJudge(model, reachedGoals: reachedGoals))
+
+    let isBounded = extent.maxDepth != nil
+    if needsPaths || isBounded || options.exactDepthLimit == .max { beginLevels(keeping: true) }
+  }
+
+  // MARK: Searching
+
+  /// Does a small amount of work.
+  package func advance() {
+    guard status == .running else { return }
+    if let state = initialStates.popFirst() {
+      addInitial(state)
+    } else if !pass.isFinished {
+      pass.advance()
+    } else if let tally {
+      if tally.isFinished { testItself() } else { tally.advance() }
+    } else {
+      endPass()
+    }
+    manageMemory()
+
+    guard model.diagrams.isAborted else { return }
+    status = model.learner.obstacle.map { .givenUp($0) } ?? (model.diagrams.isOutOfMemory ? .outOfMemory : .stopped)
+  }
+
+  private func addInitial(_ state: [UInt64]) {
+    guard let (core, list) = model.learner.content(of: state) else {
+      return model.learner.giveUp(NetworkSetStatistics.Obstacle(reason: "the model has too many initial states"))
+    }
+    if !pass.addInitial(list, to: core) { excludedInitialStates += 1 }
+  }
+
+  private func endPass() {
+    if levels == nil && pass.judge.hasFinalFinding {
+      suspicion = pass.judge.findings.last { !isWitness($0.kind) }?.kind
+      beginLevels(keeping: true)
+    } else if levels == nil && sets.stateCount <= options.exactDepthLimit {
+      knownStateCount = sets.stateCount
+      beginLevels(keeping: false)
+    } else {
+      tally = SetTally(model, sets)
+    }
+  }
+
+  private func isWitness(_ kind: SetFinding.Kind) -> Bool {
+    if case .property(let property) = kind { model.system.properties[property].kind == .sometimes } else { false }
+  }
+
+  private func beginLevels(keeping keepsLevels: Bool) {
+    sets.removeAll()
+    let levels = LevelPass(model, sets, SetJudge(model, reachedGoals: reachedGoals), extent, keepsLevels: keepsLevels)
+    self.levels = levels
+    pass = levels
+    initialStates = model.system.initialStates[...]
+    excludedInitialStates = 0
+    workBeforePass = model.work
+  }
+
+  private func testItself() {
+    let witnessed = findings.compactMap { if case .property(let index) = $0.kind { index } else { nil } }
+    let test = SetSelfTest(model, sets, reachedGoals: reachedGoals.union(witnessed))
+    let steps = min(20_000, options.leastWalkedSteps + model.work / 20_000)
+    guard let fact = test.falseFact(steps: steps, depth: isComplete ? .max : depth ?? 0) else {
+      return status = .finished
+    }
+
+    var obstacle = NetworkSetStatistics.Obstacle(reason: fact.rawValue)
+    obstacle.isFailedTest = true
+    model.learner.giveUp(obstacle)
+  }
+
+  private func manageMemory() {
+    let diagrams = model.diagrams
+    diagrams.maxBytes = maxBytes - (byteCount - diagrams.byteCount)
+    if diagrams.wantsCollection && !diagrams.isAborted {
+      diagrams.collectGarbage { body in
+        sets.forEachRoot(body)
+        levels?.forEachRoot(body)
+      }
+      model.steps.forgetDiagrams()
+    }
+    if status == .running && (byteCount > maxBytes || model.isNearlyFull) { diagrams.abortForLackOfMemory() }
+  }
+
+  // MARK: Progress
+
+  package var byteCount: Int {
+    model.diagrams.byteCount + model.bytesBesideDiagrams + 2 * sets.byteCount + (levels?.byteCount ?? 0)
+  }
+
+  /// A repeatable measure of the time spent in the current pass, and before it. One unit takes a few dozen nanoseconds.
+  package var work: (current: Int, earlier: Int) { (model.work - workBeforePass, workBeforePass) }
+  /// Whether all states are known, so that the search will finish soon.
+  package var isNearlyDone: Bool { tally != nil }
+  package var stateCount: UInt64 { sets.stateCount }
+  package var coreCount: Int { sets.coreCount }
+  /// Nil unless the search goes level by level.
+  package var depth: Int? { levels?.depth }
+  /// The part of the specification that was still being evaluated when the search was stopped.
+  package var unfinished: SpecificationPart? { model.learner.unfinished }
+
+  /// Takes the states in which the clock or a random number has been read.
+  package func takeReaders() -> [[UInt64]] { exchange(&model.learner.readers, with: []) }
+
+  // MARK: Results
+
+  package var findings: [SetFinding] { pass.judge.findings }
+  package var isCut: Bool { levels?.isCut ?? false }
+  package var isComplete: Bool { pass.isFinished && !pass.judge.hasFinalFinding && !isCut }
+  package var unexploredCount: UInt64 { sets.unexploredCount }
+  package var mayStopEverywhere: Bool { !pass.judge.isRestricted }
+  package var stall: (depth: Int, action: Int)? { pass.judge.stall }
+  package var sample: StepSample { model.learner.sample }
+
+  // The following counts are those of a finished search. A count that does not fit into `Int` is `Int.max`.
+
+  package var generatedCount: Int {
+    Int(clamping: tally?.taken.elements.reduce(model.system.initialStates.count.word) { $0.saturatingSum($1) } ?? 0)
+  }
+
+  package var excludedCount: Int { Int(clamping: excludedInitialStates.saturatingSum(tally?.outside ?? 0)) }
+
+  package var coverage: [ActionCoverage] {
+    model.parts.actions.indices.map { action in
+      var coverage = ActionCoverage()
+      coverage.enabled = Int(clamping: tally?.enabled[action] ?? 0)
+      coverage.taken = Int(clamping: tally?.taken[action] ?? 0)
+      coverage.newStates = Int(clamping: levels?.newStates[action] ?? 0)
+      return coverage
+    }
+  }
+
+  /// The states of a shortest path to a finding.
+  package func path(to state: [UInt64], depth: Int) -> [[UInt64]]? { levels?.path(to: state, depth: depth) }
+}

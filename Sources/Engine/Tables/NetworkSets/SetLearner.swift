@@ -1,0 +1,253 @@
+internal import CDistCheckEngine
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Runs a `SealedRunner` for a set of lists, and converts its result to numbers.
+///
+/// The answers to all queries come from one list of the set, so the code only ever runs as it would in a real state.
+final class SetLearner {
+  enum Status: UInt32, CaseIterable {
+    /// A predicate is true, or an action has its steps.
+    case holds
+    /// A predicate is false, or a step violates a property.
+    case isFalse
+    case isError
+  }
+
+  let queries: NetworkQueries
+  /// The result of the last `learn`: its status, and then the target and the effect of each step.
+  let result: FlatList<UInt32> = FlatList()
+  private(set) var runCount: Int = 0
+  private(set) var obstacle: NetworkSetStatistics.Obstacle?
+  /// The part that was being evaluated when the search was stopped, if any.
+  private(set) var unfinished: SpecificationPart?
+  /// The states in which the clock or a random number has been read.
+  var readers: [[UInt64]] = []
+
+  let system: TransitionSystem
+  let sample: StepSample
+  let parts: CompiledParts
+  let coder: ContentCoder
+  private let diagrams: Diagrams
+  private let effects: Effects
+  private let runner: SealedRunner
+  private let scan: SuccessorScan
+  private let batch: SuccessorBatch
+  private let listWords: UnsafeMutablePointer<UInt64>
+  private let picked: FlatList<UInt16> = FlatList()
+  private let maxCandidates: Int
+  private var loaded: (core: Int, message: UInt16?) = (-1, nil)
+
+  init(
+    _ system: TransitionSystem, _ parts: CompiledParts, _ coder: ContentCoder, _ diagrams: Diagrams,
+    _ filters: MessageFilters, _ effects: Effects, maxCandidates: Int, in memory: ScratchMemory
+  ) {
+    self.system = system
+    self.parts = parts
+    self.coder = coder
+    self.diagrams = diagrams
+    self.effects = effects
+    self.maxCandidates = maxCandidates
+    sample = StepSample(system)
+    queries = NetworkQueries(diagrams, filters)
+    runner = SealedRunner(parts, coder, sample, queries, in: memory)
+    scan = SuccessorScan(system)
+    batch = SuccessorBatch(stateWords: coder.stateWords, in: memory)
+    listWords = memory.zeros(coder.listWords)
+  }
+
+  deinit {
+    result.deallocate()
+    picked.deallocate()
+    scan.deallocate()
+  }
+
+  var status: Status { Status(rawValue: result[0]).unsafelyUnwrapped }
+  var hasConditions: Bool { queries.conditions.count > 0 }
+
+  /// How a network orders its messages in the core of the last `learn`.
+  func order(of network: Int) -> MessageNumbers.Order { runner.order(of: network) }
+
+  // MARK: Learning
+
+  /// Returns false if the search cannot go on.
+  ///
+  /// - Parameter others: The lists for which a result is needed, without the received message.
+  func learn(_ job: SealedRunner.Job, in core: Int, receiving message: UInt16?, _ others: Diagram) -> Bool {
+    guard !diagrams.isAborted else { return false }
+    load(core, message, others)
+    var outcome: SealedRunner.Outcome
+    repeat {
+      queries.beginRun()
+      outcome = run(job)
+    } while outcome == .failed && !runner.wasAbandoned && excludesFailedCandidate()
+
+    result.removeAll()
+    switch outcome {
+    case .done, .violation:
+      forEachWord(of: outcome, job) { result.append($0) }
+      return !queries.hasUsedPredicates || isFreeOfSideEffects(job)
+    case .failed:
+      result.append(Status.isError.rawValue)
+      return confirmsError(job, in: core, receiving: message)
+    case .needsWholeState:
+      let reason = queries.refusal?.rawValue ?? "reads or replaces a network as a whole"
+      let part = parts.lastPart.pointee
+      queries.beginRun()
+      giveUp(because: part, reason, frames: runner.frames(of: job))
+      return false
+    }
+  }
+
+  /// Returns nil if the number depends on the messages in flight.
+  func instanceCount(of action: Int, in core: Int, receiving message: UInt16?, _ others: Diagram) -> Int? {
+    load(core, message, others)
+    queries.beginRun()
+    runCount &+= 1
+    return runner.instanceCount(of: action).flatMap { hasConditions ? nil : $0 }
+  }
+
+  private func load(_ core: Int, _ message: UInt16?, _ others: Diagram) {
+    if coder.messages.count > maxCandidates { queries.usesFewCandidates = true }
+    queries.begin(others, receiving: message)
+    guard loaded.core != core || loaded.message != message else { return }
+    runner.begin(core: core, receiving: message)
+    loaded = (core, message)
+  }
+
+  private func run(_ job: SealedRunner.Job) -> SealedRunner.Outcome {
+    runCount &+= 1
+    return runner.run(job)
+  }
+
+  private func excludesFailedCandidate() -> Bool {
+    guard queries.excludesFailedCandidate() else { return false }
+    // An evaluation error is slow, and most of them come from messages of other cores.
+    queries.usesFewCandidates = true
+    return true
+  }
+
+  @inline(__always)
+  private func forEachWord(of outcome: SealedRunner.Outcome, _ job: SealedRunner.Job, _ body: (UInt32) -> Void) {
+    let holds = job.isPredicate ? runner.value : outcome == .done
+    body((holds ? Status.holds : .isFalse).rawValue)
+    guard holds else { return }
+
+    for (index, step) in runner.steps.elements.enumerated() {
+      let sent = UnsafeBufferPointer(start: runner.sent.base + Int(step.firstSent), count: Int(step.sentCount))
+      let keepsMessage = loaded.message != nil && !step.takesMessage
+      body(step.target)
+      body(effects.number(keepsMessage: keepsMessage, removal: queries.removals[index], sent: sent))
+    }
+  }
+
+  /// The search relies on this fact: calling a predicate on messages that are not in flight changes nothing.
+  private func isFreeOfSideEffects(_ job: SealedRunner.Job) -> Bool {
+    queries.beginReplay()
+    let outcome = run(job)
+    var count = 0
+    var isSame = outcome == .done || outcome == .violation
+    if isSame {
+      forEachWord(of: outcome, job) { word in
+        isSame = isSame && count < result.count && result[count] == word
+        count += 1
+      }
+    }
+    if isSame && count == result.count { return true }
+    giveUp(because: part(of: job), NetworkQueries.Refusal.sideEffect.rawValue)
+    return false
+  }
+
+  /// Real code stops at the first message that decides a predicate, so it may never reach the one that has failed.
+  private func confirmsError(_ job: SealedRunner.Job, in core: Int, receiving message: UInt16?) -> Bool {
+    guard !coder.numbers.isExhausted else {
+      giveUp(NetworkSetStatistics.Obstacle(reason: "the model has too many different messages or cores"))
+      return false
+    }
+
+    let state = state(core, message, queries.witness)
+    let isHarmless = unlessFailing { [parts, batch] in
+      if job.isPredicate { return parts.holds(job.index, in: state) }
+      let instances = message == nil ? job.first..<job.limit : 0..<Int.max
+      return parts.forEachSuccessor(of: state, action: job.index, instances, batch, checking: job.checks) {
+        _, _ in true
+      }
+    }
+    if isHarmless != nil { giveUp(because: part(of: job), "has a predicate that fails on some messages") }
+    return isHarmless == nil
+  }
+
+  // MARK: Giving up
+
+  func part(of job: SealedRunner.Job) -> SpecificationPart {
+    job.isPredicate ? parts.predicates[job.index].part : .action(job.index)
+  }
+
+  func giveUp(because part: SpecificationPart, _ predicate: String, frames: [UInt64] = []) {
+    var obstacle = NetworkSetStatistics.Obstacle(reason: "\(part.name(in: system)) \(predicate)")
+    obstacle.frames = frames
+    switch part {
+    case .action(let action): obstacle.line = system.actions[action].location.line
+    case .property(let property): obstacle.line = system.properties[property].location.line
+    case .constraint, .mayStop: break
+    }
+    giveUp(obstacle)
+  }
+
+  func giveUp(_ obstacle: NetworkSetStatistics.Obstacle) {
+    if runner.wasAbandoned {
+      unfinished = parts.lastPart.pointee
+    } else if !diagrams.isAborted {
+      self.obstacle = obstacle
+    }
+    diagrams.abort()
+  }
+
+  // MARK: Real states
+
+  /// A real state with a core, the received message, and any list of a set.
+  func state(_ core: Int, receiving message: UInt16? = nil, _ others: Diagram) -> [UInt64] {
+    diagrams.pickAny(of: others, seed: runCount.word, into: picked)
+    return state(core, message, picked)
+  }
+
+  func state(_ core: Int, _ received: UInt16?, _ others: FlatList<UInt16>) -> [UInt64] {
+    var list = MessageList.Builder(at: listWords)
+    if let received { list.send(received, coder.messages.facts) }
+    for message in others.elements { list.send(message, coder.messages.facts) }
+    var state = [UInt64](repeating: 0, count: coder.stateWords)
+    coder.write(ContentCoder.Content(core: core, list: list.finish()), to: &state)
+    return state
+  }
+
+  /// The core of a real state, and the set that has only its list. Nil if they have no numbers.
+  func content(of state: [UInt64]) -> (core: Int, set: Diagram)? {
+    coder.content(of: state, listAt: listWords).map { ($0.core, diagrams.only($0.list.messages)) }
+  }
+
+  /// Offers the steps that were just learned to the sample.
+  ///
+  /// Which of them it takes depends on a hash of their serial number. A hash of the state would favour the steps that
+  /// many lists allow.
+  func offerSteps(of action: Int, in core: Int, receiving message: UInt16?, _ others: Diagram) {
+    let rank = hash(runCount.word)
+    let threshold = sample.threshold(of: StepSample.reservoir(ofAction: action))
+    guard runner.steps.elements.contains(where: { rank < max(threshold, sample.threshold(of: Int($0.reservoir))) })
+    else { return }
+
+    let state = hasConditions ? state(core, message, queries.witness) : state(core, receiving: message, others)
+    ignoringTraps { [scan, sample] in
+      scan.forEachSuccessor(of: state, action: action) { choice, _ in
+        sample.offer(choice, in: state, hash: rank)
+        return true
+      }
+    }
+    _ = sample.endLevel()
+  }
+
+  /// Keeps a state for the test for hidden inputs, if the code has read the clock or a random number.
+  @inline(__always)
+  func noteReads(in core: Int, receiving message: UInt16?, _ others: Diagram) {
+    if ce_take_notable_read() && !diagrams.isAborted { readers.append(state(core, receiving: message, others)) }
+  }
+}

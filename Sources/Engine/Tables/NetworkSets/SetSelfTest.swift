@@ -1,0 +1,123 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Compares the result of a search with the real specification, on the sample of steps and on random walks.
+final class SetSelfTest {
+  /// A fact on which the search relies. The raw value says what is wrong if it is false.
+  enum Fact: String {
+    /// Every reachable state is in the set of its core.
+    case closure = "a random walk has left the computed sets"
+    /// A step depends only on the core, on the received message, and on the answers to its queries.
+    case steps = "a learned step differs from the real one"
+    /// The same for the properties, the constraint and `mayStop`.
+    case predicates = "a learned property differs from the real one"
+  }
+
+  private struct Successor: Comparable {
+    let action: Int
+    let core: Int
+    let list: UInt32
+
+    static func < (left: Successor, right: Successor) -> Bool {
+      (left.action, left.core, left.list) < (right.action, right.core, right.list)
+    }
+  }
+
+  private static var walkLength: Int { 200 }
+  /// All steps are compared in one of this many states of a walk.
+  private static var comparisonInterval: Int { 8 }
+
+  private let model: SetModel
+  private let system: TransitionSystem
+  private let sets: ReachedSets
+  private let scan: SuccessorScan
+  private let reachedGoals: Set<Int>
+
+  /// - Parameter reachedGoals: The `sometimes` properties that the search has not evaluated everywhere.
+  init(_ model: SetModel, _ sets: ReachedSets, reachedGoals: Set<Int>) {
+    self.model = model
+    self.sets = sets
+    self.reachedGoals = reachedGoals
+    system = model.system
+    scan = SuccessorScan(system)
+  }
+
+  deinit { scan.deallocate() }
+
+  /// - Parameter depth: The depth up to which the sets have all states.
+  func falseFact(steps: Int, depth: Int) -> Fact? {
+    for firing in model.learner.sample.contents.all where !model.diagrams.isAborted {
+      if let fact = falseFact(in: firing.state, action: firing.choice.action) { return fact }
+    }
+
+    var stepsLeft = steps
+    var seed = 0
+    while stepsLeft > 0 && !model.diagrams.isAborted {
+      let walk = PlainWalk(system, seed: seed)
+      seed += 1
+      for length in 1...min(Self.walkLength, max(1, depth)) {
+        stepsLeft -= 1
+        let state = system.canonical(walk.state)
+        guard unlessFailing({ [system] in evaluating { system.isWithinConstraint(state) } }) == true else { break }
+        guard let (core, list) = model.learner.content(of: state), contains(list, sets[core].reached) else {
+          return .closure
+        }
+        if stepsLeft % Self.comparisonInterval == 0, let fact = falseFact(in: state, action: nil) { return fact }
+        guard length < depth, unlessFailing({ walk.step() }) == true else { break }
+      }
+    }
+    return nil
+  }
+
+  private func contains(_ list: Diagram, _ set: Diagram) -> Bool { model.diagrams.subtracting(set, from: list).isEmpty }
+
+  private func falseFact(in state: [UInt64], action: Int?) -> Fact? {
+    guard let (core, list) = model.learner.content(of: state) else { return .closure }
+    guard contains(list, sets[core].explored) else { return nil }
+    guard stepsAgree(in: state, core, list, action: action) else { return .steps }
+    return action != nil || predicatesAgree(in: state, core, list) ? nil : .predicates
+  }
+
+  private func stepsAgree(in state: [UInt64], _ core: Int, _ list: Diagram, action: Int?) -> Bool {
+    var learned: [Successor] = []
+    var violated: Set<Int> = []
+    var fails = false
+    model.steps.forEachStep(from: core, list, where: { action == nil || action == Int($0.action) }) { step in
+      guard action == nil || action == step.action else { return }
+      switch step.result {
+      case .leads(let target, let effect):
+        learned.append(
+          Successor(action: step.action, core: target, list: model.effects.image(of: step.others, under: effect).node))
+      case .fails: fails = true
+      case .violates(let property): violated.insert(property)
+      }
+    }
+
+    let real = unlessFailing { [scan, checks = model.checks] in
+      let steps = scan.steps(from: state, action: action)
+      let violated = checks.steps.filter { check in
+        !steps.allSatisfy { step in evaluating { check.holds(state, step.target) } }
+      }
+      return (steps: steps, violated: Set(violated.map(\.index)))
+    }
+    guard let real, !fails else { return real == nil && fails }
+    let successors = real.steps.compactMap { step in
+      model.learner.content(of: step.target).map {
+        Successor(action: step.choice.action, core: $0.core, list: $0.set.node)
+      }
+    }
+    return successors.sorted() == learned.sorted() && real.violated == violated
+  }
+
+  private func predicatesAgree(in state: [UInt64], _ core: Int, _ list: Diagram) -> Bool {
+    model.parts.predicates.indices.allSatisfy { predicate in
+      if case .property(let property) = model.parts.predicates[predicate].part, reachedGoals.contains(property) {
+        return true
+      }
+      var learned: SetLearner.Status?
+      model.partition(list, by: predicate, in: core) { learned = $1 }
+      let real = unlessFailing { [parts = model.parts] in parts.holds(predicate, in: state) }
+      return learned == real.map { $0 ? .holds : .isFalse } ?? .isError
+    }
+  }
+}

@@ -1,0 +1,332 @@
+import DistCheckKernel
+import DistCheckRuntime
+import DistCheckSystem
+
+/// One instance of an action, in all states of a core in which it has the same result.
+struct SetStep {
+  enum Result {
+    case leads(toCore: Int, Effect)
+    /// The action or a step property has an evaluation error.
+    case fails(SpecificationPart)
+    case violates(property: Int)
+  }
+
+  let action: Int
+  let message: UInt16?
+  /// The lists of these states, without the received message.
+  let others: Diagram
+  /// Whether these are all the lists in question from which the message can be received.
+  let isUnconditional: Bool
+  let result: Result
+}
+
+/// The steps of each core. They are learned when a set first has a message that can be received in that core.
+final class SetSteps {
+  /// A step that does not depend on other messages, or a reference to a `Branch`.
+  struct Move: BitwiseCopyable {
+    /// The core, `branch`, or `nothing` if the entry only says that the message has been learned.
+    let target: UInt32
+    /// The number of the effect, or of the branch.
+    let effect: UInt32
+    /// The number of the received message, or `noMessage`.
+    let message: UInt16
+    let action: UInt16
+
+    fileprivate static var branch: UInt32 { .max }
+    fileprivate static var nothing: UInt32 { .max - 1 }
+    static var noMessage: UInt16 { .max }
+  }
+
+  /// An instance, or its check of one step property, whose result depends on other messages or is a finding.
+  private struct Branch {
+    /// The ordinal, or -1 for all instances.
+    let instance: Int32
+    /// The position in `CompiledParts.stepProperties`, or -1 for the step itself.
+    let property: Int32
+    var variants: Variants.Chain = Variants.Chain()
+
+    func job(of action: Int) -> SealedRunner.Job {
+      var job = SealedRunner.Job(index: action)
+      if instance >= 0 { job = SealedRunner.Job(index: action, first: Int(instance), limit: Int(instance) + 1) }
+      job.checks = property < 0 ? .none : .only(Int(property))
+      return job
+    }
+  }
+
+  private struct Row {
+    var moves: UnsafeMutablePointer<Move>?
+    var count: Int
+  }
+
+  /// A measure of the time spent here, in the unit of `Diagrams.work`.
+  private(set) var work: Int = 0
+  private var rows: PagedList<Row>
+  private var branches: PagedList<Branch>
+  private var moveCount: Int = 0
+  private let added: FlatList<Move> = FlatList()
+  /// For each action, whether its instances are learned one by one.
+  private let isSplit: UnsafeMutablePointer<Bool>
+
+  /// The messages that can be received in `listedSet`. They and `noMessage` are marked with `listing`.
+  private let heads: FlatList<UInt16> = FlatList()
+  private let headMarks: UnsafeMutablePointer<Int>
+  private var listing: Int = 0
+  private var listedSet: Diagram = .empty
+  private let learnedMarks: UnsafeMutablePointer<Int>
+  private var visit: Int = 0
+
+  private let diagrams: Diagrams
+  private let effects: Effects
+  private let variants: Variants
+  private let learner: SetLearner
+  private let parts: CompiledParts
+  private let messages: MessageNumbers
+
+  init(_ diagrams: Diagrams, _ effects: Effects, _ variants: Variants, _ learner: SetLearner, maxBytes: Int)
+    throws(OutOfMemory)
+  {
+    let rows = try PagedList<Row>(maxBytes: maxBytes)
+    guard let branches = try? PagedList<Branch>(maxBytes: maxBytes) else {
+      rows.deallocate()
+      throw OutOfMemory()
+    }
+    self.rows = rows
+    self.branches = branches
+    self.diagrams = diagrams
+    self.effects = effects
+    self.variants = variants
+    self.learner = learner
+    parts = learner.parts
+    messages = diagrams.messages
+    isSplit = .filled(with: false, count: parts.actions.count)
+    headMarks = calloc(1 << 16, MemoryLayout<Int>.size)!.bindMemory(to: Int.self, capacity: 1 << 16)
+    learnedMarks = calloc(1 << 16, MemoryLayout<Int>.size)!.bindMemory(to: Int.self, capacity: 1 << 16)
+  }
+
+  deinit {
+    for core in 0..<rows.count { free(rows[core].moves) }
+    rows.deallocate()
+    branches.deallocate()
+    added.deallocate()
+    heads.deallocate()
+    isSplit.deallocate()
+    free(headMarks)
+    free(learnedMarks)
+  }
+
+  var byteCount: Int { 2 * rows.byteCount + branches.byteCount + moveCount * MemoryLayout<Move>.stride }
+  var isNearlyFull: Bool { rows.isNearlyFull || branches.isNearlyFull }
+
+  /// The diagrams have been renumbered.
+  func forgetDiagrams() { listedSet = .empty }
+
+  private func moves(of core: Int) -> UnsafeMutableBufferPointer<Move> {
+    rows.grow(to: core &+ 1)
+    return UnsafeMutableBufferPointer(start: rows[core].moves, count: rows[core].count)
+  }
+
+  // MARK: Taking steps
+
+  /// Calls the body with the steps of the states that have this core and a list of a set. Calls must not be nested.
+  ///
+  /// - Parameters:
+  ///   - set: The set may grow during the call. Later steps then also get the new lists.
+  ///   - isWanted: Lets the caller skip unconditional steps cheaply.
+  func forEachStep(
+    from core: Int, _ set: @autoclosure () -> Diagram, where isWanted: (Move) -> Bool = { _ in true },
+    _ body: (SetStep) -> Void
+  ) {
+    guard !set().isEmpty else { return }
+    listHeads(of: set())
+    learnHeads(in: core, set())
+
+    var current = -1
+    var message: UInt16?
+    var others = Diagram.empty
+    for move in moves(of: core) where move.target != Move.nothing && headMarks[Int(move.message)] == listing {
+      guard move.target == Move.branch || isWanted(move) else { continue }
+      if current != Int(move.message) {
+        current = Int(move.message)
+        message = move.message == Move.noMessage ? nil : move.message
+        others = lists(of: set(), receiving: message)
+      }
+      guard !diagrams.isAborted else { return }
+
+      if move.target == Move.branch {
+        take(branches.base + Int(move.effect), Int(move.action), core, message, others, body)
+      } else {
+        take(move, message, others, isUnconditional: true, body)
+      }
+      learner.noteReads(in: core, receiving: message, others)
+    }
+  }
+
+  /// Whether a learned step of a core can lead to another core.
+  func mayLead(from core: Int, to target: Int) -> Bool {
+    moves(of: core).contains { $0.target == target || $0.target == Move.branch }
+  }
+
+  /// The lists of the states in which a step is taken.
+  func sources(_ others: Diagram, receiving message: UInt16?) -> Diagram {
+    message.map { diagrams.prepending(MessageKey($0, messages), to: others) } ?? others
+  }
+
+  private func lists(of set: Diagram, receiving message: UInt16?) -> Diagram {
+    message.map { diagrams.taking(MessageKey($0, messages), from: set) } ?? set
+  }
+
+  @inline(__always)
+  private func take(
+    _ move: Move, _ message: UInt16?, _ others: Diagram, isUnconditional: Bool, _ body: (SetStep) -> Void
+  ) {
+    work &+= 1
+    let action = Int(move.action)
+    let effect = effects[move.effect, receiving: message]
+    let failing = effects.overflowing(among: others, under: effect)
+    var others = others
+    if !failing.isEmpty {
+      body(
+        SetStep(
+          action: action, message: message, others: failing, isUnconditional: false, result: .fails(.action(action)))
+      )
+      others = diagrams.subtracting(failing, from: others)
+    }
+    guard !others.isEmpty else { return }
+    body(
+      SetStep(
+        action: action, message: message, others: others, isUnconditional: isUnconditional && failing.isEmpty,
+        result: .leads(toCore: Int(move.target), effect)))
+  }
+
+  private func take(
+    _ branch: UnsafeMutablePointer<Branch>, _ action: Int, _ core: Int, _ message: UInt16?, _ others: Diagram,
+    _ body: (SetStep) -> Void
+  ) {
+    let job = branch.pointee.job(of: action)
+    let part = branch.pointee.property < 0 ? .action(action) : parts.stepProperties[Int(branch.pointee.property)].part
+    variants.partition(others, by: job, in: core, receiving: message, branch.pointer(to: \.variants)!) {
+      lists, result in
+      func report(_ result: SetStep.Result) {
+        body(SetStep(action: action, message: message, others: lists, isUnconditional: false, result: result))
+      }
+
+      if result[0] == SetLearner.Status.isError.rawValue { return report(.fails(part)) }
+      if case .property(let property) = part {
+        if result[0] == SetLearner.Status.isFalse.rawValue { report(.violates(property: property)) }
+        return
+      }
+      for index in stride(from: 1, to: result.count, by: 2) {
+        let move = Move(target: result[index], effect: result[index + 1], message: 0, action: UInt16(action))
+        take(move, message, lists, isUnconditional: lists == others, body)
+      }
+    }
+  }
+
+  // MARK: Learning
+
+  private func listHeads(of set: Diagram) {
+    guard set != listedSet else { return }
+    listedSet = set
+    listing &+= 1
+    heads.removeAll()
+    heads.append(Move.noMessage)
+    headMarks[Int(Move.noMessage)] = listing
+
+    var nodeCount = 0
+    diagrams.forEachMessage(in: set) { [headMarks, heads, listing] message, isHead in
+      nodeCount &+= 1
+      guard isHead && headMarks[Int(message)] != listing else { return }
+      headMarks[Int(message)] = listing
+      heads.append(message)
+    }
+    work &+= 1 &+ nodeCount / 4
+  }
+
+  private func learnHeads(in core: Int, _ set: Diagram) {
+    visit &+= 1
+    for move in moves(of: core) { learnedMarks[Int(move.message)] = visit }
+
+    added.removeAll()
+    for head in heads.elements where learnedMarks[Int(head)] != visit {
+      let count = added.count
+      learnActions(in: core, receiving: head, set)
+      if added.count == count { added.append(Move(target: Move.nothing, effect: 0, message: head, action: 0)) }
+    }
+    guard added.count > 0 else { return }
+
+    let count = rows[core].count
+    let memory = realloc(rows[core].moves, (count + added.count) * MemoryLayout<Move>.stride)!
+    let moves = memory.assumingMemoryBound(to: Move.self)
+    (moves + count).initialize(from: added.base, count: added.count)
+    rows[core] = Row(moves: moves, count: count + added.count)
+    moveCount += added.count
+  }
+
+  private func learnActions(in core: Int, receiving head: UInt16, _ set: Diagram) {
+    let message = head == Move.noMessage ? nil : head
+    let facts = message.map { messages.facts[Int($0)] }
+    let others = lists(of: set, receiving: message)
+
+    for (index, action) in parts.actions.enumerated() where action.network == facts.map({ Int($0.network) }) {
+      if action.hidesNetwork {
+        return learner.giveUp(because: .action(index), "receives in a role's program")
+      } else if action.choosesMessage && facts?.order == .fifo {
+        return learner.giveUp(because: .action(index), "chooses among the messages of a FIFO network")
+      } else if action.isLoss, let known = knownLoss(index, in: core) {
+        added.append(Move(target: known.target, effect: known.effect, message: head, action: known.action))
+      } else if isSplit[index] || !learnAllInstances(of: index, in: core, receiving: message, others) {
+        isSplit[index] = true
+        learnEachInstance(of: index, in: core, receiving: message, others)
+      }
+    }
+    learner.noteReads(in: core, receiving: message, others)
+  }
+
+  /// An action that only loses messages treats all of them alike.
+  private func knownLoss(_ action: Int, in core: Int) -> Move? {
+    func isLoss(_ move: Move) -> Bool { move.action == action && move.target < Move.nothing }
+    return isSplit[action] ? nil : moves(of: core).first(where: isLoss) ?? added.elements.first(where: isLoss)
+  }
+
+  /// Returns false if the result depends on other messages, or is a finding.
+  private func learnAllInstances(of action: Int, in core: Int, receiving message: UInt16?, _ others: Diagram) -> Bool {
+    guard learner.learn(SealedRunner.Job(index: action), in: core, receiving: message, others), !learner.hasConditions,
+      learner.status == .holds
+    else { return false }
+    learner.offerSteps(of: action, in: core, receiving: message, others)
+    addLearnedMoves(of: action, receiving: message)
+    return true
+  }
+
+  /// Instances that ask different questions would multiply the variants of a common branch.
+  private func learnEachInstance(of action: Int, in core: Int, receiving message: UInt16?, _ others: Diagram) {
+    let count = learner.instanceCount(of: action, in: core, receiving: message, others)
+    for instance in count.map({ 0..<$0 }) ?? -1..<0 {
+      for property in -1..<parts.stepProperties.count {
+        var branch = Branch(instance: Int32(instance), property: Int32(property))
+        guard learner.learn(branch.job(of: action), in: core, receiving: message, others) else { return }
+        if property < 0 { learner.offerSteps(of: action, in: core, receiving: message, others) }
+
+        if learner.hasConditions || learner.status != .holds {
+          variants.addLearned(to: &branch.variants)
+          added.append(
+            Move(
+              target: Move.branch, effect: branches.append(branch), message: message ?? Move.noMessage,
+              action: UInt16(action)))
+        } else if property < 0 {
+          if learner.result.count == 1 { break }
+          addLearnedMoves(of: action, receiving: message)
+        }
+      }
+    }
+  }
+
+  private func addLearnedMoves(of action: Int, receiving message: UInt16?) {
+    let result = learner.result
+    for index in stride(from: 1, to: result.count, by: 2) {
+      added.append(
+        Move(
+          target: result[index], effect: result[index + 1], message: message ?? Move.noMessage, action: UInt16(action)))
+    }
+  }
+}

@@ -1,0 +1,180 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Finds all reachable states in the fastest order, which does not give their depths.
+///
+/// The sweep goes through the cores by their numbers, again and again. It first closes the set of a core under the steps
+/// that stay in that core, and only then passes the set on. Closed sets have far smaller diagrams than the sets of one
+/// depth have, as in saturation (Ciardo, Lüttgen, Siminiceanu 2001).
+final class Sweep: SetPass {
+  private struct Core: BitwiseCopyable {
+    /// A bit for each network under whose losses the core's set is kept closed, and for each that has been tested.
+    var lossyNetworks: UInt8 = 0
+    var testedNetworks: UInt8 = 0
+  }
+
+  let judge: SetJudge
+  private let model: SetModel
+  private let diagrams: Diagrams
+  private let sets: ReachedSets
+  private let cores: FlatList<Core> = FlatList()
+  /// A bit for each core that has unexplored lists.
+  private let waiting: FlatList<UInt64> = FlatList()
+  private var waitingCount: Int = 0
+  private var cursor: Int = 0
+  /// The actions that lose messages without using a fault budget.
+  private let losses: FlatList<Int> = FlatList()
+  private let lossyNetworks: UInt8
+
+  init(_ model: SetModel, _ sets: ReachedSets, _ judge: SetJudge) {
+    self.model = model
+    self.sets = sets
+    self.judge = judge
+    diagrams = model.diagrams
+
+    var networks: UInt8 = 0
+    for (index, action) in model.parts.actions.enumerated() where action.isLoss {
+      guard let network = action.network,
+        model.system.faultLimits?.allowsAnyNumber(of: model.system.actions[index].fault) ?? true
+      else { continue }
+      losses.append(index)
+      networks |= 1 << network
+    }
+    lossyNetworks = networks
+  }
+
+  deinit {
+    cores.deallocate()
+    waiting.deallocate()
+    losses.deallocate()
+  }
+
+  var isFinished: Bool { waitingCount == 0 || judge.hasFinalFinding }
+
+  func addInitial(_ set: Diagram, to core: Int) -> Bool {
+    prepare(core)
+    if add(set, to: core, isClosed: false) { wake(core) }
+    return !model.lists(of: set, satisfying: CompiledParts.constraint, in: core).isEmpty
+  }
+
+  func advance() {
+    let core = takeWaitingCore()
+    let before = sets[core].explored
+    while sets[core].explored != sets[core].reached && !diagrams.isAborted && !judge.hasFinalFinding {
+      takeSteps(within: core)
+    }
+
+    let set = unexplored(in: core, besides: before)
+    model.steps.forEachStep(from: core, set, where: { $0.target != core }) { step in
+      guard case .leads(let target, let effect) = step.result else {
+        return judge.noteFinding(of: step, in: core, depth: 0)
+      }
+      if target != core && take(step, effect, from: core, to: target) { wake(target) }
+    }
+    judge.checkStopping(set, in: core, depth: 0)
+  }
+
+  /// The difference of two sets that are closed under loss is not closed, and its diagram is often larger than theirs.
+  private func unexplored(in core: Int, besides explored: Diagram) -> Diagram {
+    cores[core].lossyNetworks != 0 ? sets[core].reached : diagrams.subtracting(explored, from: sets[core].reached)
+  }
+
+  private func takeSteps(within core: Int) {
+    let lossy = cores[core].lossyNetworks
+    let facts = diagrams.messages.facts
+    func isWanted(_ move: SetSteps.Move) -> Bool {
+      guard move.target == core else { return false }
+      guard move.effect == Effects.none else { return true }
+      return move.message != SetSteps.Move.noMessage && lossy &>> facts[Int(move.message)].network & 1 == 0
+    }
+
+    let set = unexplored(in: core, besides: sets[core].explored)
+    sets[core].explored = sets[core].reached
+    model.steps.forEachStep(from: core, lossy != 0 ? sets[core].reached : set, where: isWanted) { step in
+      if case .leads(core, let effect) = step.result { _ = take(step, effect, from: core, to: core) }
+    }
+  }
+
+  /// Returns whether the step has led to a new state.
+  private func take(_ step: SetStep, _ effect: Effect, from core: Int, to target: Int) -> Bool {
+    prepare(target)
+    // A message that the target can lose need not be sent at all, unless the constraint might exclude that step.
+    let lossy = cores[target].lossyNetworks
+    let staysClosed =
+      step.isUnconditional && lossy & ~cores[core].lossyNetworks == 0
+      && model.plainStatus(of: CompiledParts.constraint, in: target) != nil
+    let image = model.effects.image(of: step.others, under: effect, losingIn: staysClosed ? lossy : 0)
+    return add(image, to: target, isClosed: staysClosed)
+  }
+
+  private func add(_ set: Diagram, to core: Int, isClosed: Bool) -> Bool {
+    let lossy = isClosed ? 0 : cores[core].lossyNetworks
+    if judge.isSettled(core) {
+      return sets.add(diagrams.closingUnderLoss(in: lossy, judge.admit(set, to: core, depth: 0)), to: core)
+    }
+
+    let inside = judge.admit(diagrams.subtracting(sets[core].reached, from: set), to: core, depth: 0)
+    guard sets.add(inside, to: core) else { return false }
+    let afterLosses = diagrams.subtracting(sets[core].reached, from: diagrams.closingUnderLoss(in: lossy, inside))
+    if model.lists(of: afterLosses, satisfying: CompiledParts.constraint, in: core) == afterLosses {
+      sets.add(judge.admit(afterLosses, to: core, depth: 0), to: core)
+    } else {
+      // The constraint interrupts some sequences of losses, so they have to be taken one by one.
+      cores[core] = Core(lossyNetworks: 0, testedNetworks: lossyNetworks)
+    }
+    return true
+  }
+
+  // MARK: Losses
+
+  @inline(__always)
+  private func prepare(_ core: Int) {
+    if core >= cores.count { cores.append(repeating: Core(), count: core &+ 1 &- cores.count) }
+    if cores[core].testedNetworks != lossyNetworks { findLosses(in: core) }
+  }
+
+  /// Finds the networks that can lose any message at any time. A network is tested once it has had a message.
+  private func findLosses(in core: Int) {
+    let messages = diagrams.messages
+    let tested = cores[core].testedNetworks
+    for action in losses.elements {
+      guard let network = model.parts.actions[action].network, tested >> network & 1 == 0,
+        let message = (0..<messages.count).first(where: { messages.facts[$0].network == network })
+      else { continue }
+      cores[core].testedNetworks |= 1 << network
+
+      let job = SealedRunner.Job(index: action, checks: .none)
+      let learner = model.learner
+      guard learner.learn(job, in: core, receiving: UInt16(message), .silent), !learner.hasConditions,
+        learner.result.count == 3, learner.result[1] == core, learner.result[2] == Effects.none,
+        learner.order(of: network) != .fifo
+      else { continue }
+      cores[core].lossyNetworks |= 1 << network
+    }
+  }
+
+  // MARK: The order of cores
+
+  private func wake(_ core: Int) {
+    if core >> 6 >= waiting.count { waiting.append(repeating: 0, count: core >> 6 + 1 - waiting.count) }
+    let bit: UInt64 = 1 &<< UInt64(core & 63)
+    if waiting[core >> 6] & bit == 0 { waitingCount &+= 1 }
+    waiting[core >> 6] |= bit
+  }
+
+  private func takeWaitingCore() -> Int {
+    while true {
+      if cursor >> 6 >= waiting.count { cursor = 0 }
+      let later = waiting[cursor >> 6] &>> UInt64(cursor & 63)
+      guard later != 0 else {
+        cursor = (cursor | 63) + 1
+        continue
+      }
+      let core = cursor + later.trailingZeroBitCount
+      waiting[core >> 6] &= ~(1 &<< UInt64(core & 63))
+      waitingCount -= 1
+      cursor = core + 1
+      return core
+    }
+  }
+}

@@ -1,0 +1,47 @@
+import DistCheckKernel
+
+extension NetworkSetStatistics: JSONRecord {
+  package static let blank: Self = Self()
+  package static let keys: [JSONKey<Self>] = [
+    .key("obstacle", \.obstacle), .key("cores", \.cores), .key("exactDepth", \.hasExactDepth),
+    .key("exactSteps", \.hasCountedSteps),
+  ]
+}
+
+extension NetworkSetStatistics.Obstacle: JSONRecord {
+  package static let blank: Self = Self(reason: "")
+  package static let keys: [JSONKey<Self>] = [
+    .key("reason", \.reason), .sparse("line", \.line), .sparse("file", \.file), .sparse("frames", \.frames),
+    .sparse("failedTest", \.isFailedTest) { $0.isFailedTest },
+  ]
+}
+
+extension Report {
+  /// Why the search did not use network sets, with the line that is responsible. Nil if it did, or never tried them.
+  package var reasonAgainstNetworkSets: String? {
+    facts.networkSets?.obstacle.map { obstacle in
+      obstacle.reason + (obstacle.line.map { " (\(obstacle.file ?? specification):\($0))" } ?? "")
+    }
+  }
+
+  /// The plan, with what has become of the network sets during the search.
+  var finalPlan: [PlanEntry] {
+    facts.plan.map { entry in
+      guard entry.feature == SearchFeature.networkSets.title else { return entry }
+      return PlanEntry(feature: entry.feature, reason: entry.reason ?? reasonAgainstNetworkSets)
+    }
+  }
+
+  /// Whether the search knows how many steps of each action have led to new states.
+  package var hasCountedNewStates: Bool { spilledBytes == 0 && facts.networkSets?.hasExactDepth != false }
+
+  var depthText: String { facts.networkSets?.hasExactDepth == false ? "at least \(depth)" : "\(depth)" }
+
+  /// A count of `Int.max` stands for any larger number.
+  var distinctText: String { (distinctStates == .max ? "at least " : "") + grouped(distinctStates) }
+
+  var generatedText: String {
+    (generatedStates == .max || facts.networkSets?.hasCountedSteps == false ? "at least " : "")
+      + grouped(generatedStates)
+  }
+}
