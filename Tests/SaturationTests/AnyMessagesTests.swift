@@ -77,7 +77,16 @@ private struct Scratch: Specification {
 
   @Test func effectsThatDependOnOtherMessagesAreRefused() throws {
     let effects: [(inout Board) -> Void] = [
-      { $0.y = $0.network.count }, { $0.network.removeAll() }, { $0.network = Network(.unordered) },
+      { $0.y = $0.network.count },
+      { board in
+        var count = 0
+        board.network.removeAll { _ in
+          count += 1
+          return true
+        }
+        board.y = count
+        board.x = 2
+      }, { $0.network = Network(.unordered) },
       { if $0.network.contains(.b) { $0.network.send(.c) } },
       { if $0.network.count > 1 { specificationFailure("crowded") } },
     ]
@@ -88,6 +97,24 @@ private struct Scratch: Specification {
       }.check()
       #expect(result.isRefused && result.fault?.place == "action Look", "effect \(index)")
     }
+  }
+
+  @Test(arguments: [false, true]) func aDroppedMessageIsNeverReceived(dropsIt: Bool) throws {
+    let result = try checker {
+      step("Start", 0, 1, sending: .a)
+      Action("Restart") { s in
+        s.x == 1
+      } then: { s in
+        s.x = 2
+        s.network.removeAll { $0 == (dropsIt ? .a : .b) }
+      }
+      Action("Late", receiving: \.network) { s, _ in
+        s.x == 2
+      } then: { s, _ in
+        s.x = 3
+      }
+    }.check()
+    #expect(result.facts.coreCount == (dropsIt ? 3 : 4))
   }
 
   @Test func aConstraintMayOnlyBoundTheMessages() throws {

@@ -4,7 +4,7 @@ import TestSupport
 enum Peers {}
 
 /// Ways to break the search's assumption that other messages in flight never enable a step or change its effect.
-enum Misuse: Enumeration { case none, needsMessage, needsTwo, waitsForMessage, scans, removes, branches }
+enum Misuse: Enumeration { case none, needsMessage, needsTwo, waitsForMessage, scans, countsRest, branches }
 
 /// A symmetric protocol whose rules are drawn from a seed. A node has a phase, and all nodes share a flag.
 struct RandomMessaging<let nodes: Int>: Specification {
@@ -22,6 +22,7 @@ struct RandomMessaging<let nodes: Int>: Specification {
   var maxMessages = 24
   var misuse = Misuse.none
   var crashes = false
+  var drops = false
 
   var initial: Initial<State> { State(network: Network(transport)) }
   var interchangeable: Interchangeable { Node.self }
@@ -37,10 +38,12 @@ struct RandomMessaging<let nodes: Int>: Specification {
     s.phase[node] = Small(rule.phase)
     s.flag = s.flag || rule.setsFlag
 
+    if drops, let dropped = rule.dropped { s.network.removeAll { $0.to == node && $0.body.value % 2 == dropped } }
+
     guard let body = rule.body else { return }
     for other in Node.all where other != node && (other == peer || rule.broadcasts) {
       let packet = Packet(from: node, to: other, Small(body))
-      if !s.network.contains(packet) { s.network.send(packet) }
+      if drops || !s.network.contains(packet) { s.network.send(packet) }
     }
   }
 
@@ -63,7 +66,10 @@ struct RandomMessaging<let nodes: Int>: Specification {
       Action("Misuse", for: Node.self, Node.self) { s, node, peer in
         node != peer && s.phase[node] == 2 && isMisuseEnabled(s, Packet(from: peer, to: node, 1))
       } then: { s, node, peer in
-        if misuse == .removes { s.network.removeAll { $0.to == node } }
+        if misuse == .countsRest {
+          s.network.removeAll { $0.to == node }
+          s.flag = s.network.isEmpty
+        }
         s.phase[node] = misuse == .branches && s.network.contains(Packet(from: peer, to: node, 1)) ? 0 : 3
       }
     }
@@ -75,7 +81,7 @@ struct RandomMessaging<let nodes: Int>: Specification {
     case .needsTwo: s.network.count == 2
     case .waitsForMessage: !s.network.contains(packet)
     case .scans: s.network.contains { $0.body == 2 }
-    case .none, .removes, .branches: true
+    case .none, .countsRest, .branches: true
     }
   }
 
@@ -92,6 +98,8 @@ struct MessagingRule {
   var setsFlag: Bool
   var body: Int?
   var broadcasts: Bool
+  /// The parity of the messages to the node that it drops, in a protocol that drops any.
+  var dropped: Int?
 
   /// - Parameter trigger: The body of a received message, `spontaneous`, or `peek` plus a body.
   init?(seed: Int, phase: Int, flag: Bool, trigger: Int) {
@@ -106,6 +114,7 @@ struct MessagingRule {
     setsFlag = usesFlag && phase > 0 && chance(25)
     broadcasts = chance(20)
     body = isFirst || chance(55) ? Int(random.next() % 4) : nil
+    dropped = chance(50) ? Int(random.next() % 2) : nil
   }
 }
 
@@ -116,8 +125,8 @@ struct MessagingCore: Hashable {
 
   var orbit: MessagingCore { MessagingCore(phases: phases.sorted(), flag: flag) }
 
-  /// The cores that the rules reach if no message is ever removed. This search shares no code with the engine.
-  static func reachable(nodes: Int, seed: Int, crashes: Int) -> Set<MessagingCore> {
+  /// The cores that the rules reach if receiving never removes a message. This search shares no code with the engine.
+  static func reachable(nodes: Int, seed: Int, crashes: Int, drops: Bool) -> Set<MessagingCore> {
     struct Key: Hashable {
       var core: MessagingCore
       var crashes: Int
@@ -147,6 +156,9 @@ struct MessagingCore: Hashable {
             next.core.flag = key.core.flag || rule.setsFlag
 
             var more = sent
+            for other in 0..<nodes where drops {
+              for body in 0..<4 where body % 2 == rule.dropped { more &= ~bit(other, node, body) }
+            }
             for other in 0..<nodes where other != node && (other == peer || rule.broadcasts) {
               if let body = rule.body { more |= bit(node, other, body) }
             }
@@ -155,7 +167,7 @@ struct MessagingCore: Hashable {
         }
       }
 
-      let larger = successors.filter { $0.0 == key }.reduce(sent) { $0 | $1.1 }
+      let larger = successors.filter { $0.0 == key && sent & ~$0.1 == 0 }.reduce(sent) { $0 | $1.1 }
       stack += larger == sent ? successors : [(key, larger)]
     }
     return Set(seen.keys.map(\.core))

@@ -38,6 +38,8 @@ import Testing
     if random.chance(0.25) { specification.misuse = Misuse.allCases.randomElement(using: &random)! }
     if nodes > 2 { specification.maxMessages = 2 }
     specification.crashes = random.chance(0.3)
+    specification.drops = given.seed % 5 >= 3
+    if specification.drops { specification.maxMessages = min(4, specification.maxMessages) }
 
     var system = try specification.lowered()
     if specification.crashes { system = system.withFaults(FaultBudget(limits: [.crash: 1], others: .max, total: .max)) }
@@ -55,7 +57,8 @@ import Testing
     options.searchThresholds.learningEffort = [1, 2, 3, 1_000].randomElement(using: &random)!
     let comment = Comment(rawValue: "\(specification), symmetric: \(isSymmetric)")
 
-    let naive = MessagingCore.reachable(nodes: nodes, seed: given.seed, crashes: specification.crashes ? 1 : 0)
+    let naive = MessagingCore.reachable(
+      nodes: nodes, seed: given.seed, crashes: specification.crashes ? 1 : 0, drops: specification.drops)
     let (result, reached) = cores(of: Checker(searched, options: options), core)
     if specification.misuse != .none && naive.contains(where: { $0.phases.contains(2) }) {
       #expect(result.isRefused && result.fault?.place == "action Misuse", comment)

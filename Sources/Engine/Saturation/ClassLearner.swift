@@ -53,9 +53,14 @@ final class ClassLearner {
     possibleCounts.deallocate()
   }
 
+  /// A predicate of `removeAll` can tell messages apart that have the same effect. Only dead ones are then ignored.
+  private var allowsEquivalence: Bool { !workers.contains(where: \.hasRemovedMessages) }
+
   /// A number that changes whenever there is something new to learn from. A sum is enough, because none of its terms
   /// ever decreases.
-  private var facts: Int { graph.localCount + graph.edgeCount + messages.count + exampleCount }
+  private var facts: Int {
+    graph.localCount + graph.edgeCount + messages.count + exampleCount + (allowsEquivalence ? 0 : 1)
+  }
   var isUpToDate: Bool { facts == learnedFacts }
   /// An estimate of the cost of `learn()`, as the number of message deliveries that it has to evaluate.
   var cost: Int { (graph.localCount + exampleCount) * messages.count / graph.receiverCount }
@@ -168,11 +173,13 @@ final class ClassLearner {
 
   private func noteSplits() {
     splitVersions.append(repeating: -1, count: graph.localCount - splitVersions.count)
+    let allowsEquivalence = allowsEquivalence
     var isSplit = [Bool](repeating: false, count: graph.localCount)
     for local in 0..<graph.localCount {
       let ring = classes.ring(in: local)
       let labels = partition(of: local)
       isSplit[local] = ring.indices.contains { index in
+        if !allowsEquivalence && ring[index] != MessageClasses.dead { return ring[index] != inbox(of: local)[index] }
         let next = ring[index] == MessageClasses.dead ? 0 : messages.addresses[Int(ring[index])].index + 1
         return labels[index + 1] != labels[next]
       }
@@ -187,6 +194,7 @@ final class ClassLearner {
   }
 
   private func publish() {
+    let allowsEquivalence = allowsEquivalence
     classes.starts.removeAll()
     classes.nextMembers.removeAll()
     classes.starts.append(0)
@@ -197,7 +205,7 @@ final class ClassLearner {
       for index in inbox.indices {
         let first = Int(labels[index + 1]) - 1
         ring[index] = first < 0 ? Int32(MessageClasses.dead) : inbox[index]
-        if first >= 0 && first != index { swap(&ring[index], &ring[first]) }
+        if first >= 0 && first != index && allowsEquivalence { swap(&ring[index], &ring[first]) }
       }
       classes.starts.append(classes.nextMembers.count)
     }

@@ -34,6 +34,11 @@ struct MessageSet {
     for word in 0..<width { words[word] &= other.words[word] }
   }
 
+  func subtract(_ other: MessageSet) {
+    assert(other.width == width)
+    for word in 0..<width { words[word] &= ~other.words[word] }
+  }
+
   func first(notIn other: MessageSet) -> Int? {
     assert(other.width == width)
     for word in 0..<width {

@@ -54,8 +54,9 @@ package struct Networks {
     for network in sites.indices { bytes[sites[network].transport] |= Layout.NetworkSite.seal(number: network) }
   }
 
-  func isSealed(_ network: Int, in state: UnsafeRawPointer) -> Bool {
-    Layout.NetworkSite.number(sealedAs: state.load(fromByteOffset: sites[network].transport, as: UInt8.self)) == network
+  /// The number with which a network is sealed, or -1.
+  func seal(of network: Int, in state: UnsafeRawPointer) -> Int {
+    Layout.NetworkSite.number(sealedAs: state.load(fromByteOffset: sites[network].transport, as: UInt8.self))
   }
 
   // MARK: Messages

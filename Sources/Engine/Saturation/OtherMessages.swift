@@ -112,6 +112,8 @@ struct OtherMessages {
   /// - Parameter message: The argument of `contains`, or nil for `count`.
   private func answer(_ transport: UInt8, _ message: UnsafeRawPointer?) -> Int {
     let query = Query(network: Layout.NetworkSite.number(sealedAs: transport), isCount: message == nil)
+    // After `removeAll`, a network has a spare seal.
+    if query.network >= networks.sites.count { raiseSignal(.networkRead) }
     let record = subjects.extend(by: networks.recordWords)
     if let message { networks.writeRecord(of: message, in: query.network, to: record) }
 

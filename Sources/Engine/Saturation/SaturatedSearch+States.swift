@@ -7,6 +7,8 @@ extension SaturatedSearch {
     package var choice: Path.Choice
     package var target: [UInt64]
     package var sent: [[UInt64]]
+    /// Whether the step leads to another stored state, even if it has the same core.
+    package var advances: Bool
   }
 
   /// The number of states that were ever stored, including those that were covered later.
@@ -79,7 +81,7 @@ extension SaturatedSearch {
         CoreStep(
           choice: Path.Choice(action: step.action, ordinal: step.ordinal),
           target: copy(runner.target(of: index), count: core.count),
-          sent: step.sent.map { copy(runner.record($0), count: networks.recordWords) }))
+          sent: step.sent.map { copy(runner.record($0), count: networks.recordWords) }, advances: step.advances))
     }
     return steps
   }

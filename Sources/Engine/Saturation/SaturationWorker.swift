@@ -15,6 +15,7 @@ final class SaturationWorker {
   let comparison: EffectComparison
   let coverage: UnsafeMutableBufferPointer<ActionCoverage>
   private(set) var statesOutsideConstraint: Int = 0
+  private(set) var hasRemovedMessages: Bool = false
 
   private let store: CoverStore
   private let sample: StepSample
@@ -144,7 +145,7 @@ final class SaturationWorker {
           continue
         }
         sent.append(number)
-        if !runner.steps[index].changesCore { inFlight.insert(number) }
+        if !runner.steps[index].advances { inFlight.insert(number) }
       }
     }
   }
@@ -171,19 +172,31 @@ final class SaturationWorker {
     let isCounted = store.states[state].version < 0
     for index in runner.steps.indices {
       if isCounted { count(runner.steps[index].action) }
-      guard runner.steps[index].changesCore else { continue }
+      guard runner.steps[index].advances else { continue }
 
+      step = nil
+      let kept = keptMessages(after: index)
       step = index
       runner.look(at: runner.target(of: index))
       for check in checks where check.isActive && check.kind == .step && !runner.holds(check) { note(check, in: chunk) }
 
       if runner.isWithinConstraint() {
-        offer(index, from: core, chunk)
+        offer(index, keeping: kept, from: core, chunk)
       } else {
         if isCounted { statesOutsideConstraint += 1 }
         checkInvariantsAndGoals(chunk)
       }
     }
+  }
+
+  /// The messages in flight that a step does not remove.
+  private func keptMessages(after index: Int) -> MessageSet {
+    guard runner.steps[index].removes else { return inFlight }
+    let kept = MessageSet(words: inFlight.words + inFlight.width, width: inFlight.width)
+    kept.assign(inFlight)
+    runner.applyRemoval(of: index, to: kept, messages)
+    hasRemovedMessages = true
+    return kept
   }
 
   private func count(_ action: Int) {
@@ -193,9 +206,8 @@ final class SaturationWorker {
 
   /// Adds the successor of a step to the chunk's candidates, unless it would add nothing to the store or the local
   /// graph.
-  private func offer(_ index: Int, from core: Int, _ chunk: Chunk) {
+  private func offer(_ index: Int, keeping inFlight: MessageSet, from core: Int, _ chunk: Chunk) {
     let messages = messages
-    let inFlight = inFlight
     let start = chunk.words.count
     let packed = chunk.words.extend(by: graph.cores.width &+ inFlight.width)
     let permutation = canonicalize(runner.target(of: index))

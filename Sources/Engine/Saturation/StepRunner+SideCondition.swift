@@ -67,8 +67,11 @@ extension StepRunner {
     return (first..<steps.count).allSatisfy { subsumes(taken, $0) }
   }
 
+  /// Which messages a step removes could depend on the answers too, so such a step subsumes no other.
+  private func subsumes(_ step: Int, _ other: Int) -> Bool { !steps[step].removes && includes(step, other) }
+
   /// Whether `step` has the same effect as `other` outside the networks, and sends every message that `other` sends.
-  private func subsumes(_ step: Int, _ other: Int) -> Bool {
+  func includes(_ step: Int, _ other: Int) -> Bool {
     equal(target(of: step), target(of: other), width: ownWords)
       && steps[other].sent.allSatisfy { sends(step, record($0)) }
   }

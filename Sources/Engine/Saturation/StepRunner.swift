@@ -13,9 +13,15 @@ struct StepRunner {
     /// The index of the step's first message in the list of sent messages.
     var firstSent: Int
     var sentCount: Int
+    /// Whether the step calls `removeAll`.
+    var removes: Bool
+    /// The record of the received message.
+    var message: UnsafePointer<UInt64>?
 
     var sent: Range<Int> { firstSent..<firstSent &+ sentCount }
     var isIdle: Bool { !changesCore && sentCount == 0 }
+    /// Whether the step leads to another state. Otherwise it can only add messages to this one.
+    var advances: Bool { changesCore || removes && sentCount > 0 }
   }
 
   struct Action {
@@ -35,6 +41,7 @@ struct StepRunner {
 
   let networks: Networks
   let others: OtherMessages
+  private unowned(unsafe) let removals: Removals
   /// The number of words before the counters of the fault budget.
   let ownWords: Int
   let position: UnsafeMutablePointer<Position>
@@ -71,6 +78,7 @@ struct StepRunner {
     for network in networks.sites.indices { receivingActions[network] = memory.copy(of: actions[network] ?? []) }
     buffer = memory.allocate(1)
     others = OtherMessages(networks, LargeCounts(networks, actionCount: system.actions.count, in: memory))
+    removals = Unmanaged.passRetained(Removals(networks)).takeUnretainedValue()
     ownWords = (system.ownLayout ?? system.layout).words
     position = memory.copy(of: [Position()]).baseAddress!
     core = memory.zeros(networks.stateWords)
@@ -83,6 +91,8 @@ struct StepRunner {
 
   func deallocate() {
     others.deallocate()
+    removals.deallocate()
+    Unmanaged.passUnretained(removals).release()
     steps.deallocate()
     targets.deallocate()
     records.deallocate()
@@ -95,9 +105,11 @@ struct StepRunner {
   func guarded(isTrial: Bool, _ body: @escaping () -> Void) -> EvaluationError? {
     var failure: EvaluationError?
     others.answering {
-      do throws(EvaluationError) {
-        if isTrial { try catchingTraps(wantsFrames: false, body) } else { try catchingEvaluationErrors(body) }
-      } catch { failure = error }
+      removals.answering {
+        do throws(EvaluationError) {
+          if isTrial { try catchingTraps(wantsFrames: false, body) } else { try catchingEvaluationErrors(body) }
+        } catch { failure = error }
+      }
     }
     return failure
   }
@@ -184,21 +196,55 @@ struct StepRunner {
     for k in 0..<Self.batchSize &- buffer.pointee.room {
       let state = successors + k &* networks.stateWords
       let firstSent = recordCount
-      let sentCount = addRecords(in: state, except: message)
+      let removes = hasRemoved(in: state)
+      // If the received message is removed, a copy of it in the successor is a new one.
+      let sentCount = addRecords(in: state, except: removes ? nil : message)
       steps.append(
         Step(
           action: action, ordinal: Int(ordinals[k]), changesCore: addTarget(state), firstSent: firstSent,
-          sentCount: sentCount))
+          sentCount: sentCount, removes: removes, message: message))
     }
     resetBuffer()
+  }
+
+  /// Whether `removeAll` has changed the seal of a network in a successor.
+  @inline(__always)
+  private func hasRemoved(in state: UnsafePointer<UInt64>) -> Bool {
+    var hasRemoved = false
+    for network in networks.sites.indices where networks.seal(of: network, in: state) != network {
+      // Otherwise the network has been replaced as a whole.
+      if removals.network(ofSeal: networks.seal(of: network, in: state)) != network { raiseSignal(.networkRead) }
+      hasRemoved = true
+    }
+    return hasRemoved
+  }
+
+  /// Takes the messages that a step drops with `removeAll` out of a set.
+  @inline(never)
+  func applyRemoval(of index: Int, to set: MessageSet, _ table: MessageTable) {
+    let step = steps[index]
+    let end = steps.count
+    let actions = step.message.map { receivingActions[Int($0[0])] } ?? spontaneousActions
+    position.pointee = Position(part: .action(step.action))
+    others.reset(limit: .max)
+
+    if let message = step.message { networks.insert(message, into: source) }
+    removals.applyingPredicates(to: set, table) {
+      for action in actions where action.index == step.action {
+        addSteps(of: action, step.ordinal..<step.ordinal + 1, receiving: step.message)
+      }
+      // The step must be the same as when its predicates were not called.
+      guard steps.count == end + 1, includes(index, end), includes(end, index) else { raiseSignal(.networkRead) }
+      return UnsafeRawPointer(successors)
+    }
+    if let message = step.message { networks.remove(message, from: source) }
+    removeSteps(from: end)
   }
 
   /// Appends the records of the messages in a successor, and returns their number.
   private func addRecords(in state: UnsafePointer<UInt64>, except received: UnsafePointer<UInt64>?) -> Int {
     var count = 0
     for network in networks.sites.indices {
-      if !networks.isSealed(network, in: state) { raiseSignal(.networkRead) }
-
       for index in 0..<networks.count(of: network, in: state) {
         let record = records.extend(by: networks.recordWords)
         networks.writeRecord(of: networks.address(ofMessage: index, of: network, in: state), in: network, to: record)

@@ -161,6 +161,7 @@ import Testing
     case .guardFilter: return holding.sievedStates > 0
     case .stepCache where pair.first == .tables: return holding.facts.stepCache == nil
     case .stepCache: return holding.facts.stepCache.map { $0.states > 0 && $0.rows > 0 } ?? false
+    case .networkSets: return holding.facts.networkSets?.isUsed == true
     case .tables: return holding.facts.tables.map { $0.states > 0 && $0.rows > 0 } ?? false
     }
   }

@@ -178,6 +178,9 @@ struct FeatureRun: Hashable {
       options.thresholds.mostTableSlots = uses(.threads) ? 4_096 : 2_048
     }
 
+    options.networkSets.use = uses(.networkSets) ? .auto : .never
+    options.networkSets.leastStates = uses(.spilling) ? 5_000 : 60
+
     options.tables.use = .never
     if uses(.tables) || uses(.stepCache) { options.tables = TableThresholds(rows: 1_000) }
     if uses(.tables) {
@@ -185,8 +188,8 @@ struct FeatureRun: Hashable {
       // A fault budget makes undeclared reads past the end of the state, so "Slip" must bypass the transition cache.
       options.tables.directInterval = 4
     }
-    if options.tables.use == .always && uses(.guardFilter) {
-      // The guard filter handles the first levels, until the cache takes over.
+    if options.tables.use == .always && (uses(.guardFilter) || uses(.networkSets)) {
+      // Each of the two features handles some of the levels.
       options.tables.use = .auto
       options.tables.leastStates = 30
       options.tables.leastLevel = 2

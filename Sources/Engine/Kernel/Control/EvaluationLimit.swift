@@ -4,7 +4,7 @@ import DistCheckRuntime
 /// A limit on time and memory for evaluating a specification on this thread, outside a search. After the limit, an evaluation that
 /// does not terminate is abandoned as if it had failed, and the caller continues.
 package final class EvaluationLimit {
-  private let control: UnsafeMutablePointer<SearchControl> = .copying([SearchControl()])
+  package let control: UnsafeMutablePointer<SearchControl> = .copying([SearchControl()])
   package let time: Duration
   private let watchdog: Watchdog
   private let previousWatchdog: UInt64

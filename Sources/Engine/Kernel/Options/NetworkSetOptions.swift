@@ -9,7 +9,7 @@ package struct NetworkSetOptions: Equatable, Sendable {
   // Tests make the following numbers small.
 
   /// The number of nodes below which no garbage is collected.
-  package var leastCollected: Int = 1 << 19
+  package var leastCollected: Int = 1 << 16
   /// A predicate is evaluated on all known messages if there are no more than this.
   package var maxCandidates: Int = 256
   package var maxCores: Int = 1 << 27

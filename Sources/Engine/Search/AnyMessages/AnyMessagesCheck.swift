@@ -173,7 +173,7 @@ final class AnyMessagesCheck {
   private static func rule(for part: SpecificationPart) -> String {
     part == .constraint
       ? "it depends on the messages in flight; a constraint may only put an upper bound on the network's count"
-      : "it reads or removes messages in flight; an action may only receive a message, send messages, "
+      : "it reads messages in flight; an action may only receive a message, send messages, drop them with removeAll, "
         + "and skip sending a message if it is already in flight or the network is full; "
         + "see distcheck help any-messages"
   }

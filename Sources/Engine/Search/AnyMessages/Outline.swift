@@ -72,7 +72,7 @@ struct Outline {
 
         for step in steps ?? [] {
           let move = NetworkMove(action: step.choice.action, ordinal: step.choice.ordinal, message: message)
-          if step.target == core {
+          if !step.advances {
             stage.sends.append(Option(move: move, sent: step.sent))
             inFlight += step.sent.filter { known.insert($0).inserted }
           } else if step.target == next {

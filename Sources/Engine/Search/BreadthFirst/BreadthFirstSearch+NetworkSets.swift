@@ -54,8 +54,8 @@ extension BreadthFirstSearch {
     result.depth = max(depth, sets.depth ?? 0)
     result.unexploredStates = Int(clamping: sets.unexploredCount)
     result.statesOutsideConstraint = isFinished ? sets.excludedCount : explicit.statesOutsideConstraint
-    result.stateBits = packing.bits
-    result.searchMemory = byteCount + sets.byteCount
+    addResources(to: &result)
+    result.searchMemory += sets.byteCount
 
     result.isComplete = isFinished && sets.isComplete
     result.stopReason = isFinished ? (sets.isCut ? .maxDepth : nil) : stopReason

@@ -20,17 +20,8 @@ extension BreadthFirstSearch {
     result.depth = depth
     result.unexploredStates = total.storedStates - total.exploredStates
     result.statesOutsideConstraint = total.statesOutsideConstraint
-    result.spilledBytes = spiller.map { $0.spill.byteCount + $0.values.spilledBytes } ?? 0
-    result.diskFailure = spiller?.failure
-    result.checkpoint = checkpointer.map { .init(isWritten: $0.schedule.isWritten, failure: $0.schedule.failure) }
-    result.stateBits = packing.bits
-    result.threads = pool.count
-    result.contention = contention
-    for workerState in workerStates { result.facts.statistics.add(workerState.pointee.statistics) }
-    result.facts.tables = tableSupervisor?.tableStatistics
-    result.facts.stepCache = stepCacheSupervisor?.statistics
+    addResources(to: &result)
     result.facts.networkSets = networkSetSupervisor?.unusedStatistics
-    result.searchMemory = byteCount
     let lossy = store as? any LossyStore
     result.loss = lossy?.loss
     result.sums = sums
@@ -78,6 +69,20 @@ extension BreadthFirstSearch {
     if result.verdict == .holds { result.stopReason = nil }
     result.peakMemory = result.ranks.dropFirst().reduce(MachineMemory.peak) { $0 + $1.peakMemoryBytes }
     return result
+  }
+
+  /// Adds what the search has used: threads, memory, files and caches.
+  func addResources(to result: inout CheckResult) {
+    result.spilledBytes = spiller.map { $0.spill.byteCount + $0.values.spilledBytes } ?? 0
+    result.diskFailure = spiller?.failure
+    result.checkpoint = checkpointer.map { .init(isWritten: $0.schedule.isWritten, failure: $0.schedule.failure) }
+    result.stateBits = packing.bits
+    result.threads = pool.count
+    result.contention = contention
+    for workerState in workerStates { result.facts.statistics.add(workerState.pointee.statistics) }
+    result.facts.tables = tableSupervisor?.tableStatistics
+    result.facts.stepCache = stepCacheSupervisor?.statistics
+    result.searchMemory = byteCount
   }
 
   /// Returns a closure that removes the checkpoint, provided that the search has finished or has made a finding that

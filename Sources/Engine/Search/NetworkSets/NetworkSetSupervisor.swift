@@ -17,9 +17,10 @@ final class NetworkSetSupervisor {
     let reachedGoals: Set<Int>
   }
 
-  /// The share of its own work that the explicit search gives to the sets, and the work that they get in any case.
-  private static var trialShare: Double { 1 / 32 }
+  /// The work that the sets get in any case.
   private static var leastTrial: Double { 100_000 }
+  /// The share of its own work that the explicit search gives to the sets. It is larger the closer they are to paying.
+  private static var trialShares: ClosedRange<Double> { 1 / 64...1 / 8 }
   /// The sets keep their turn while they need less than this share of the explicit search's work for their states.
   private static var payingShare: Double { 1 / 2 }
   /// An explicit search needs at least this much memory for a state.
@@ -30,18 +31,20 @@ final class NetworkSetSupervisor {
   private var obstacle: NetworkSetStatistics.Obstacle?
   let setup: SearchSetup
   let control: UnsafeMutablePointer<SearchControl>
+  let share = Double(knob("SHARE", 50)) / 100  //TMP
   private let needsPaths: Bool
+  private lazy var suitsStepCache: Bool = setup.system.suitsStepCache
+  private let options: NetworkSetOptions
   /// The findings of a finished search, in the terms of the real specification.
   private(set) var findings: Findings
 
   init(_ setup: SearchSetup, _ control: UnsafeMutablePointer<SearchControl>) {
     self.setup = setup
     self.control = control
+    options = setup.options.networkSets
     needsPaths = setup.plan.isOn(.witnesses)
     findings = Findings(propertyCount: setup.system.properties.count)
   }
-
-  private var options: NetworkSetOptions { setup.options.networkSets }
 
   /// The statistics for a result of the explicit search. Nil if the sets were never tried.
   var unusedStatistics: NetworkSetStatistics? {
@@ -74,6 +77,11 @@ final class NetworkSetSupervisor {
     } isReported: { _ in
       false
     }
+    if knob("DBG", 0) > 0 {
+      print(
+        "turn", explicit.counters.storedStates, explicit.counters.generatedStates, "sets", search.stateCount,
+        search.coreCount, search.work, search.debug, search.status)
+    }  //TMP
     pause(search)
     return endsSearch(search)
   }
@@ -87,16 +95,18 @@ final class NetworkSetSupervisor {
   }
 
   private func pays(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
-    // A step takes about this long with the step cache, or with the transition cache, in the unit of the sets' work.
-    let workPerStep: Double = setup.system.suitsStepCache ? 2 : 0.25
+    // These are the times of a state and of a step with the step cache, or else with the transition cache.
+    let costs: (state: Double, step: Double) = suitsStepCache ? (6, 2) : (1, 0.25)
     let counters = explicit.counters
-    let explicitWork = workPerStep * Double(counters.generatedStates)
-    let workPerState = explicitWork / Double(max(1, counters.exploredStates))
-
-    // The first levels have few states for each core, so a pass by levels may use as much as the sweep before it.
-    let allowance = Self.leastTrial + Self.trialShare * explicitWork + Double(search.work.earlier)
+    let explicitWork = costs.state * Double(counters.exploredStates) + costs.step * Double(counters.generatedStates)
     let states = Double(search.stateCount) + Double(search.knownStateCount ?? 0) / 4
-    return search.isNearlyDone || Double(search.work.current) < allowance + Self.payingShare * workPerState * states
+    let savedWork = states * explicitWork / Double(max(1, counters.exploredStates))
+
+    let work = Double(search.work.current)
+    let trial = min(max(Self.trialShares.lowerBound, savedWork / max(1, work) / 8), Self.trialShares.upperBound)
+    // The first levels have few states for each core, so a pass by levels may use as much as the sweep before it.
+    let allowance = Self.leastTrial + trial * explicitWork + Double(search.work.earlier)
+    return search.isNearlyDone || work < allowance + share * savedWork
   }
 
   private func endsSearch(_ search: NetworkSetSearch) -> Bool {

@@ -38,13 +38,10 @@ extension Diagrams {
   /// oldest of its queue.
   @inline(__always)
   func forEachMessage(in set: Diagram, _ body: (_ message: UInt16, _ isHead: Bool) -> Void) {
-    if traversal >= .max &- 3 {
-      for number in 0..<nodes.count { nodes[number].mark = 0 }
-      traversal = 0
-    }
-    traversal &+= 2
-
     // A node is marked with `traversal`, plus 1 if it was met as a head.
+    let traversal = beginTraversal()
+    endTraversal(at: traversal + 2)
+
     func visit(_ set: Diagram, behind queue: UInt32) {
       var set = set
       while !set.isLeaf {

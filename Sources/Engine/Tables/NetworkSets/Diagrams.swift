@@ -50,7 +50,7 @@ final class Diagrams {
     var others: Diagram
     /// The next node in the same bucket of the hash table.
     fileprivate var next: UInt32 = 0
-    /// The last traversal that has met the node.
+    /// Scratch space for traversals; see `beginTraversal`.
     var mark: UInt32 = 0
     /// The lengths of the shortest list and of the longest.
     var shortest: UInt16
@@ -82,12 +82,12 @@ final class Diagrams {
   private(set) var isAborted: Bool = false
   private(set) var isOutOfMemory: Bool = false
   var maxBytes: Int
-  var traversal: UInt32 = 0
 
   private(set) var nodes: PagedList<Node>
   private let control: UnsafeMutablePointer<SearchControl>
   private var buckets: PagedList<UInt32>
   private var memos: PagedList<Memo>
+  private var unusedMark: UInt32 = 1
   private var nextPoll: Int = 0
   private let leastCollected: Int
   private var survivors: Int = 0
@@ -157,7 +157,8 @@ final class Diagrams {
   func node(_ key: MessageKey, _ tails: Diagram, _ others: Diagram) -> Diagram {
     if tails.isEmpty { return others }
     let bucket = bucket(key, tails, others)
-    var number = bucket.pointee
+    // The youngest node has no parent yet.
+    var number = max(tails.node, others.node) == nodes.count &- 1 ? 0 : bucket.pointee
     while number != 0 {
       if nodes[number].key == key && nodes[number].tails == tails && nodes[number].others == others {
         return Diagram(node: number)
@@ -193,6 +194,18 @@ final class Diagrams {
       bucket.pointee = number
     }
   }
+
+  /// Returns a number that is greater than the marks of all nodes, and leaves room for a different mark on each.
+  func beginTraversal() -> UInt32 {
+    if Int(unusedMark) + nodes.count + 2 > UInt32.max {
+      for number in 0..<nodes.count { nodes[number].mark = 0 }
+      unusedMark = 1
+    }
+    return unusedMark
+  }
+
+  /// - Parameter mark: A number that is greater than all marks that the traversal sets.
+  func endTraversal(at mark: UInt32) { unusedMark = mark }
 
   // MARK: Remembered results
 
@@ -258,8 +271,8 @@ final class Diagrams {
       nodes[number].mark = 0
       nodes[nodes[number].next] = nodes[number]
     }
-    nodes.truncate(to: survivors)
-    traversal = 0
+    if byteCount > maxBytes / 2 { nodes.truncate(to: survivors) } else { nodes.forget(after: survivors) }
+    unusedMark = 1
     rebuildTables(size: buckets.count)
   }
 }

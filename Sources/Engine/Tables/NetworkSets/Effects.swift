@@ -82,11 +82,15 @@ final class Effects {
     return diagrams[isOneToOne ? targets : sources(among: set, under: effect, into: targets)].count
   }
 
+  @inline(__always)
+  func mayOverflow(_ set: Diagram, under effect: Effect) -> Bool {
+    !effect.sent.isEmpty && Int(diagrams[set].longest) &+ effect.sent.count >= smallestCapacity
+  }
+
   /// The lists of a set in which the sent messages exceed the capacity of a network.
   @inline(__always)
   func overflowing(among set: Diagram, under effect: Effect) -> Diagram {
-    let mayOverflow = !effect.sent.isEmpty && Int(diagrams[set].longest) &+ effect.sent.count >= smallestCapacity
-    return mayOverflow ? findOverflowing(among: set, under: effect) : .empty
+    mayOverflow(set, under: effect) ? findOverflowing(among: set, under: effect) : .empty
   }
 
   private func findOverflowing(among set: Diagram, under effect: Effect) -> Diagram {

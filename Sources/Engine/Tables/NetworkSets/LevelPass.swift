@@ -123,7 +123,7 @@ final class LevelPass: SetPass {
     model.steps.forEachStep(from: core, entry.set, where: { $0.target == target.core }) { step in
       guard found == nil, case .leads(target.core, let effect) = step.result else { return }
       let others = model.effects.sources(among: step.others, under: effect, into: target.set)
-      if !others.isEmpty { found = model.learner.state(core, receiving: step.message, others) }
+      if !others.isEmpty { found = model.learner.state(Situation(core: core, message: step.message, others: others)) }
     }
     return found
   }

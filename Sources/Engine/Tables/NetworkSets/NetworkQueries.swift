@@ -40,18 +40,14 @@ final class NetworkQueries {
   private let diagrams: Diagrams
   private let filters: MessageFilters
   private let messages: MessageNumbers
-  private var set: Diagram = .silent
-  private var received: UInt16?
+  private var situation: Situation = Situation(core: 0, message: nil, others: .silent)
   private let list: FlatList<UInt16> = FlatList()
   private var hasList: Bool = false
   private let views: FlatList<View> = FlatList()
 
-  private let candidates: FlatList<UInt16> = FlatList()
+  private var probe: PredicateProbe = PredicateProbe()
   /// The messages on which a predicate has failed, and that are not in the list.
   private let excluded: FlatList<UInt16> = FlatList()
-  private let verdicts: FlatList<Bool> = FlatList()
-  /// The number of candidates that the running predicate has been given, or nil if none is running.
-  private var given: Int?
   /// The matching messages of each predicate of the run.
   private let matches: FlatList<UInt32> = FlatList()
   /// The number of `matches` that have been used again, or nil if the run evaluates predicates.
@@ -65,26 +61,24 @@ final class NetworkQueries {
   }
 
   deinit {
-    for list in [list, candidates, excluded] { list.deallocate() }
+    for list in [list, excluded] { list.deallocate() }
     for list in [removals, matches] { list.deallocate() }
     conditions.deallocate()
     views.deallocate()
-    verdicts.deallocate()
+    probe.deallocate()
   }
 
   // MARK: Runs
 
-  /// - Parameter others: The lists for which a result is needed, without the received message.
-  func begin(_ others: Diagram, receiving message: UInt16?) {
-    set = others
-    received = message
+  func begin(_ situation: Situation) {
+    self.situation = situation
     hasList = false
     excluded.removeAll()
   }
 
   /// The list for which the queries are answered. Taking short lists first lets ranges of counts grow without gaps.
   var witness: FlatList<UInt16> {
-    if !hasList { diagrams.pickShortest(of: set, into: list) }
+    if !hasList { diagrams.pickShortest(of: situation.others(diagrams), into: list) }
     hasList = true
     return list
   }
@@ -107,7 +101,7 @@ final class NetworkQueries {
 
   private func resetRun() {
     refusal = nil
-    given = nil
+    probe.abandon()
     removals.removeAll()
     views.removeAll()
     for network in messages.networks.indices { views.append(View(network: network)) }
@@ -117,8 +111,7 @@ final class NetworkQueries {
   ///
   /// - Returns: Whether the run has to be repeated.
   func excludesFailedCandidate() -> Bool {
-    guard let given, given > 0 else { return false }
-    let message = candidate(given - 1)
+    guard let message = probe.current else { return false }
     guard witness.elements.contains(message) else {
       excluded.append(message)
       return true
@@ -165,7 +158,7 @@ final class NetworkQueries {
   private func requireDistinctMessages(_ transport: UInt8, shown: Int) {
     guard MessageNumbers.Order(transport: transport) == .growing, shown > 0 else { return }
     let view = view(sealedAs: transport)
-    let showsReceived = received.map { messages.facts[Int($0)].network == view.network } ?? false
+    let showsReceived = situation.message.map { messages.facts[Int($0)].network == view.network } ?? false
     if shown > 1 || !showsReceived || view.hidden != 0 { refuse(.countAfterSending) }
   }
 
@@ -201,7 +194,9 @@ final class NetworkQueries {
   func filter(_ call: ce_filter_call, _ transport: UInt8, _ value: Int) -> Int {
     switch call {
     case CE_FILTER_BEGIN: beginPredicate(on: view(sealedAs: transport))
-    case CE_FILTER_NEXT: return Int(bitPattern: nextCandidate(afterMatch: value != 0))
+    case CE_FILTER_NEXT:
+      evaluationCount &+= 1
+      return Int(bitPattern: probe.next(afterMatch: value != 0).map(messages.bytes))
     case CE_FILTER_CONTAINS: return answer(endPredicate(on: view(sealedAs: transport)), isExact: false)
     case CE_FILTER_COUNT:
       let matching = endPredicate(on: view(sealedAs: transport))
@@ -213,16 +208,14 @@ final class NetworkQueries {
   }
 
   private func beginPredicate(on view: View) {
-    if given != nil { refuse(.nesting) }
-    given = 0
-    candidates.removeAll()
-    verdicts.removeAll()
+    if probe.isRunning { refuse(.nesting) }
+    probe.begin()
     guard replayed == nil else { return }
 
     var possible = filters[filters.takeUnlisted(in: view.network)]
     if usesFewCandidates {
-      diagrams.forEachMessage(in: set) { message, _ in filters.list(message) }
-      if let received { filters.list(received) }
+      diagrams.forEachMessage(in: situation.others(diagrams)) { message, _ in filters.list(message) }
+      if let received = situation.message { filters.list(received) }
       possible = filters[filters.takeListed()]
     }
     let hidden = filters[view.hidden]
@@ -230,40 +223,24 @@ final class NetworkQueries {
     where possible.contains(message) && messages.facts[Int(message)].network == view.network
       && !hidden.contains(message) && !excluded.elements.contains(message)
     {
-      candidates.append(message)
+      probe.candidates.append(message)
     }
-  }
-
-  /// The candidates are given twice, the second time backwards. That exposes a predicate that remembers its calls.
-  private func candidate(_ index: Int) -> UInt16 { candidates[min(index, 2 * candidates.count - 1 - index)] }
-
-  private func nextCandidate(afterMatch isMatch: Bool) -> UnsafeRawPointer? {
-    let index = given ?? 0
-    if index > candidates.count {
-      if verdicts[2 * candidates.count - index] != isMatch { refuse(.sideEffect) }
-    } else if index > 0 {
-      verdicts.append(isMatch)
-    }
-    guard index < 2 * candidates.count else { return nil }
-    given = index + 1
-    evaluationCount &+= 1
-    return messages.bytes(of: candidate(index))
   }
 
   /// Returns the filter of the matching messages.
   private func endPredicate(on view: View) -> UInt32 {
-    given = nil
+    if !probe.isConsistent { refuse(.sideEffect) }
     if let index = replayed {
       guard index < matches.count else { refuse(.sideEffect) }
       replayed = index + 1
       return matches[index]
     }
 
-    for message in candidates.elements { filters.list(message) }
+    for message in probe.candidates.elements { filters.list(message) }
     filters.list(filter: view.hidden)
     require(Condition(filter: filters.takeUnlisted(in: view.network), least: 0, most: 0))
 
-    for index in candidates.indices where verdicts[index] { filters.list(candidates[index]) }
+    probe.forEachMatch(filters.list)
     matches.append(filters.takeListed())
     return matches[matches.count - 1]
   }

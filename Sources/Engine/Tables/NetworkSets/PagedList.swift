@@ -44,6 +44,9 @@ struct PagedList<Element: BitwiseCopyable> {
     count = max(count, newCount)
   }
 
+  /// Keeps the memory of the removed elements, which `grow` would then not find to be zero.
+  mutating func forget(after newCount: Int) { count = newCount }
+
   /// Returns the memory of the removed elements to the system.
   mutating func truncate(to newCount: Int) {
     memory.clear(newCount * MemoryLayout<Element>.stride..<byteCount)

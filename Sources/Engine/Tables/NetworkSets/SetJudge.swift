@@ -62,7 +62,8 @@ final class SetJudge {
 
   private func note(_ kind: SetFinding.Kind, _ core: Int, _ lists: Diagram, depth: Int, isFinal: Bool = true) {
     guard !diagrams.isAborted, !findings.contains(where: { $0.kind == kind }) else { return }
-    findings.append(SetFinding(kind: kind, state: model.learner.state(core, lists), depth: depth))
+    let state = model.learner.state(Situation(core: core, message: nil, among: lists))
+    findings.append(SetFinding(kind: kind, state: state, depth: depth))
     if isFinal { hasFinalFinding = true }
   }
 

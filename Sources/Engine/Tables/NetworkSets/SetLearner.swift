@@ -2,6 +2,38 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
+/// The states in which some code is to be run.
+struct Situation {
+  let core: Int
+  /// The received message, if any.
+  let message: UInt16?
+  private let lists: Diagram
+  /// Whether the lists still have the received message. Most code runs without them, so it is taken only on demand.
+  private let haveMessage: Bool
+
+  /// - Parameter others: The lists without the received message.
+  init(core: Int, message: UInt16?, others: Diagram) {
+    self.core = core
+    self.message = message
+    lists = others
+    haveMessage = false
+  }
+
+  /// The states of a set in which a message can be received.
+  init(core: Int, message: UInt16?, among set: Diagram) {
+    self.core = core
+    self.message = message
+    lists = set
+    haveMessage = true
+  }
+
+  /// The lists without the received message.
+  func others(_ diagrams: Diagrams) -> Diagram {
+    guard haveMessage, let message else { return lists }
+    return diagrams.taking(MessageKey(message, diagrams.messages), from: lists)
+  }
+}
+
 /// Runs a `SealedRunner` for a set of lists, and converts its result to numbers.
 ///
 /// The answers to all queries come from one list of the set, so the code only ever runs as it would in a real state.
@@ -71,11 +103,9 @@ final class SetLearner {
   // MARK: Learning
 
   /// Returns false if the search cannot go on.
-  ///
-  /// - Parameter others: The lists for which a result is needed, without the received message.
-  func learn(_ job: SealedRunner.Job, in core: Int, receiving message: UInt16?, _ others: Diagram) -> Bool {
+  func learn(_ job: SealedRunner.Job, _ situation: Situation) -> Bool {
     guard !diagrams.isAborted else { return false }
-    load(core, message, others)
+    load(situation)
     var outcome: SealedRunner.Outcome
     repeat {
       queries.beginRun()
@@ -89,7 +119,7 @@ final class SetLearner {
       return !queries.hasUsedPredicates || isFreeOfSideEffects(job)
     case .failed:
       result.append(Status.isError.rawValue)
-      return confirmsError(job, in: core, receiving: message)
+      return confirmsError(job, situation)
     case .needsWholeState:
       let reason = queries.refusal?.rawValue ?? "reads or replaces a network as a whole"
       let part = parts.lastPart.pointee
@@ -100,19 +130,19 @@ final class SetLearner {
   }
 
   /// Returns nil if the number depends on the messages in flight.
-  func instanceCount(of action: Int, in core: Int, receiving message: UInt16?, _ others: Diagram) -> Int? {
-    load(core, message, others)
+  func instanceCount(of action: Int, _ situation: Situation) -> Int? {
+    load(situation)
     queries.beginRun()
     runCount &+= 1
     return runner.instanceCount(of: action).flatMap { hasConditions ? nil : $0 }
   }
 
-  private func load(_ core: Int, _ message: UInt16?, _ others: Diagram) {
+  private func load(_ situation: Situation) {
     if coder.messages.count > maxCandidates { queries.usesFewCandidates = true }
-    queries.begin(others, receiving: message)
-    guard loaded.core != core || loaded.message != message else { return }
-    runner.begin(core: core, receiving: message)
-    loaded = (core, message)
+    queries.begin(situation)
+    guard loaded.core != situation.core || loaded.message != situation.message else { return }
+    runner.begin(core: situation.core, receiving: situation.message)
+    loaded = (situation.core, situation.message)
   }
 
   private func run(_ job: SealedRunner.Job) -> SealedRunner.Outcome {
@@ -159,16 +189,16 @@ final class SetLearner {
   }
 
   /// Real code stops at the first message that decides a predicate, so it may never reach the one that has failed.
-  private func confirmsError(_ job: SealedRunner.Job, in core: Int, receiving message: UInt16?) -> Bool {
+  private func confirmsError(_ job: SealedRunner.Job, _ situation: Situation) -> Bool {
     guard !coder.numbers.isExhausted else {
       giveUp(NetworkSetStatistics.Obstacle(reason: "the model has too many different messages or cores"))
       return false
     }
 
-    let state = state(core, message, queries.witness)
+    let state = state(situation, queries.witness)
     let isHarmless = unlessFailing { [parts, batch] in
       if job.isPredicate { return parts.holds(job.index, in: state) }
-      let instances = message == nil ? job.first..<job.limit : 0..<Int.max
+      let instances = situation.message == nil ? job.first..<job.limit : 0..<Int.max
       return parts.forEachSuccessor(of: state, action: job.index, instances, batch, checking: job.checks) {
         _, _ in true
       }
@@ -205,18 +235,18 @@ final class SetLearner {
 
   // MARK: Real states
 
-  /// A real state with a core, the received message, and any list of a set.
-  func state(_ core: Int, receiving message: UInt16? = nil, _ others: Diagram) -> [UInt64] {
-    diagrams.pickAny(of: others, seed: runCount.word, into: picked)
-    return state(core, message, picked)
+  /// Any one of the real states of a situation.
+  func state(_ situation: Situation) -> [UInt64] {
+    diagrams.pickAny(of: situation.others(diagrams), seed: runCount.word, into: picked)
+    return state(situation, picked)
   }
 
-  func state(_ core: Int, _ received: UInt16?, _ others: FlatList<UInt16>) -> [UInt64] {
+  private func state(_ situation: Situation, _ others: FlatList<UInt16>) -> [UInt64] {
     var list = MessageList.Builder(at: listWords)
-    if let received { list.send(received, coder.messages.facts) }
+    if let received = situation.message { list.send(received, coder.messages.facts) }
     for message in others.elements { list.send(message, coder.messages.facts) }
     var state = [UInt64](repeating: 0, count: coder.stateWords)
-    coder.write(ContentCoder.Content(core: core, list: list.finish()), to: &state)
+    coder.write(ContentCoder.Content(core: situation.core, list: list.finish()), to: &state)
     return state
   }
 
@@ -229,13 +259,13 @@ final class SetLearner {
   ///
   /// Which of them it takes depends on a hash of their serial number. A hash of the state would favour the steps that
   /// many lists allow.
-  func offerSteps(of action: Int, in core: Int, receiving message: UInt16?, _ others: Diagram) {
+  func offerSteps(of action: Int, _ situation: Situation) {
     let rank = hash(runCount.word)
     let threshold = sample.threshold(of: StepSample.reservoir(ofAction: action))
     guard runner.steps.elements.contains(where: { rank < max(threshold, sample.threshold(of: Int($0.reservoir))) })
     else { return }
 
-    let state = hasConditions ? state(core, message, queries.witness) : state(core, receiving: message, others)
+    let state = hasConditions ? state(situation, queries.witness) : state(situation)
     ignoringTraps { [scan, sample] in
       scan.forEachSuccessor(of: state, action: action) { choice, _ in
         sample.offer(choice, in: state, hash: rank)
@@ -247,7 +277,7 @@ final class SetLearner {
 
   /// Keeps a state for the test for hidden inputs, if the code has read the clock or a random number.
   @inline(__always)
-  func noteReads(in core: Int, receiving message: UInt16?, _ others: Diagram) {
-    if ce_take_notable_read() && !diagrams.isAborted { readers.append(state(core, receiving: message, others)) }
+  func noteReads(_ situation: Situation) {
+    if ce_take_notable_read() && !diagrams.isAborted { readers.append(state(situation)) }
   }
 }

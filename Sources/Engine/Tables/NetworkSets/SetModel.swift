@@ -5,8 +5,8 @@ import DistCheckRuntime
 final class SetModel {
   /// The time of one run of the specification's code, and of one call of a predicate on a message, in the unit of
   /// `Diagrams.work`.
-  private static var workPerRun: Int { 12 }
-  private static var workPerCandidate: Int { 2 }
+  private static var workPerRun: Int { 6 }
+  private static var workPerCandidate: Int { 1 }
 
   let system: TransitionSystem
   /// `parts` does not retain the closures of these checks.

@@ -148,7 +148,7 @@ final class SetSteps {
       if current != Int(move.message) {
         current = Int(move.message)
         message = move.message == Move.noMessage ? nil : move.message
-        others = lists(of: set(), receiving: message)
+        others = Situation(core: core, message: message, among: set()).others(diagrams)
       }
       guard !diagrams.isAborted else { return }
 
@@ -157,7 +157,7 @@ final class SetSteps {
       } else {
         take(move, message, others, isUnconditional: true, body)
       }
-      learner.noteReads(in: core, receiving: message, others)
+      learner.noteReads(Situation(core: core, message: message, others: others))
     }
   }
 
@@ -169,10 +169,6 @@ final class SetSteps {
   /// The lists of the states in which a step is taken.
   func sources(_ others: Diagram, receiving message: UInt16?) -> Diagram {
     message.map { diagrams.prepending(MessageKey($0, messages), to: others) } ?? others
-  }
-
-  private func lists(of set: Diagram, receiving message: UInt16?) -> Diagram {
-    message.map { diagrams.taking(MessageKey($0, messages), from: set) } ?? set
   }
 
   @inline(__always)
@@ -265,7 +261,7 @@ final class SetSteps {
   private func learnActions(in core: Int, receiving head: UInt16, _ set: Diagram) {
     let message = head == Move.noMessage ? nil : head
     let facts = message.map { messages.facts[Int($0)] }
-    let others = lists(of: set, receiving: message)
+    let situation = Situation(core: core, message: message, among: set)
 
     for (index, action) in parts.actions.enumerated() where action.network == facts.map({ Int($0.network) }) {
       if action.hidesNetwork {
@@ -274,12 +270,12 @@ final class SetSteps {
         return learner.giveUp(because: .action(index), "chooses among the messages of a FIFO network")
       } else if action.isLoss, let known = knownLoss(index, in: core) {
         added.append(Move(target: known.target, effect: known.effect, message: head, action: known.action))
-      } else if isSplit[index] || !learnAllInstances(of: index, in: core, receiving: message, others) {
+      } else if isSplit[index] || !learnAllInstances(of: index, situation) {
         isSplit[index] = true
-        learnEachInstance(of: index, in: core, receiving: message, others)
+        learnEachInstance(of: index, situation)
       }
     }
-    learner.noteReads(in: core, receiving: message, others)
+    learner.noteReads(situation)
   }
 
   /// An action that only loses messages treats all of them alike.
@@ -289,33 +285,33 @@ final class SetSteps {
   }
 
   /// Returns false if the result depends on other messages, or is a finding.
-  private func learnAllInstances(of action: Int, in core: Int, receiving message: UInt16?, _ others: Diagram) -> Bool {
-    guard learner.learn(SealedRunner.Job(index: action), in: core, receiving: message, others), !learner.hasConditions,
+  private func learnAllInstances(of action: Int, _ situation: Situation) -> Bool {
+    guard learner.learn(SealedRunner.Job(index: action), situation), !learner.hasConditions,
       learner.status == .holds
     else { return false }
-    learner.offerSteps(of: action, in: core, receiving: message, others)
-    addLearnedMoves(of: action, receiving: message)
+    learner.offerSteps(of: action, situation)
+    addLearnedMoves(of: action, receiving: situation.message)
     return true
   }
 
   /// Instances that ask different questions would multiply the variants of a common branch.
-  private func learnEachInstance(of action: Int, in core: Int, receiving message: UInt16?, _ others: Diagram) {
-    let count = learner.instanceCount(of: action, in: core, receiving: message, others)
+  private func learnEachInstance(of action: Int, _ situation: Situation) {
+    let count = learner.instanceCount(of: action, situation)
     for instance in count.map({ 0..<$0 }) ?? -1..<0 {
       for property in -1..<parts.stepProperties.count {
         var branch = Branch(instance: Int32(instance), property: Int32(property))
-        guard learner.learn(branch.job(of: action), in: core, receiving: message, others) else { return }
-        if property < 0 { learner.offerSteps(of: action, in: core, receiving: message, others) }
+        guard learner.learn(branch.job(of: action), situation) else { return }
+        if property < 0 { learner.offerSteps(of: action, situation) }
 
         if learner.hasConditions || learner.status != .holds {
           variants.addLearned(to: &branch.variants)
           added.append(
             Move(
-              target: Move.branch, effect: branches.append(branch), message: message ?? Move.noMessage,
+              target: Move.branch, effect: branches.append(branch), message: situation.message ?? Move.noMessage,
               action: UInt16(action)))
         } else if property < 0 {
           if learner.result.count == 1 { break }
-          addLearnedMoves(of: action, receiving: message)
+          addLearnedMoves(of: action, receiving: situation.message)
         }
       }
     }

@@ -13,12 +13,14 @@ final class SetTally {
   private let diagrams: Diagrams
   private let sets: ReachedSets
   private let covers: UnsafeMutableBufferPointer<StepCover>
+  private let heads: HeadCounts
   private var cores: Range<Int>
 
   init(_ model: SetModel, _ sets: ReachedSets) {
     self.model = model
     self.sets = sets
     diagrams = model.diagrams
+    heads = HeadCounts(model.diagrams)
     cores = sets.cores
     covers = .copy(of: model.parts.actions.map { _ in StepCover() })
     enabled.append(repeating: 0, count: covers.count)
@@ -38,7 +40,8 @@ final class SetTally {
   func advance() {
     let core = cores.removeFirst()
     let set = sets[core].explored
-    model.steps.forEachStep(from: core, set) { step in
+    heads.count(in: set)
+    model.steps.forEachStep(from: core, set, where: { !countQuickly($0, in: set) }) { step in
       guard case .leads(let target, let effect) = step.result else { return }
       taken[step.action] = taken[step.action].saturatingSum(diagrams[step.others].count)
       outside = outside.saturatingSum(excludedCount(of: step, effect, in: target))
@@ -53,6 +56,19 @@ final class SetTally {
         ? diagrams[set].count &- diagrams[disabled].count : diagrams[diagrams.subtracting(disabled, from: set)].count
       enabled[action] = enabled[action].saturatingSum(count)
     }
+  }
+
+  /// Counts an unconditional step without building the set of its states, unless more has to be known about them.
+  private func countQuickly(_ move: SetSteps.Move, in set: Diagram) -> Bool {
+    let message = move.message == SetSteps.Move.noMessage ? nil : move.message
+    guard model.plainStatus(of: CompiledParts.constraint, in: Int(move.target)) == .holds,
+      !model.effects.mayOverflow(set, under: model.effects[move.effect, receiving: message])
+    else { return false }
+
+    let action = Int(move.action)
+    taken[action] = taken[action].saturatingSum(message.map { heads[$0] } ?? diagrams[set].count)
+    covers[action].addUnconditionalStep(receiving: message)
+    return true
   }
 
   private func excludedCount(of step: SetStep, _ effect: Effect, in target: Int) -> UInt64 {

@@ -15,14 +15,15 @@ struct StepCover {
 
   /// - Parameter others: The part of the step's lists to add.
   mutating func add(_ step: SetStep, _ others: Diagram, in model: SetModel) {
-    if coversAll { return }
-    if !step.isUnconditional || others != step.others {
+    if step.isUnconditional && others == step.others {
+      addUnconditionalStep(receiving: step.message)
+    } else if !coversAll {
       conditional = model.diagrams.union(conditional, model.steps.sources(others, receiving: step.message))
-    } else if let message = step.message {
-      heads.append(message)
-    } else {
-      coversAll = true
     }
+  }
+
+  mutating func addUnconditionalStep(receiving message: UInt16?) {
+    if let message { heads.append(message) } else { coversAll = true }
   }
 
   /// Returns the states without a step, and empties the cover.

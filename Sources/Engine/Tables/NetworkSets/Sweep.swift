@@ -3,7 +3,7 @@ import DistCheckRuntime
 
 /// Finds all reachable states in the fastest order, which does not give their depths.
 ///
-/// The sweep goes through the cores by their numbers, again and again. It first closes the set of a core under the steps
+/// The sweep goes through the cores again and again. It first closes the set of a core under the steps
 /// that stay in that core, and only then passes the set on. Closed sets have far smaller diagrams than the sets of one
 /// depth have, as in saturation (Ciardo, Lüttgen, Siminiceanu 2001).
 final class Sweep: SetPass {
@@ -18,10 +18,7 @@ final class Sweep: SetPass {
   private let diagrams: Diagrams
   private let sets: ReachedSets
   private let cores: FlatList<Core> = FlatList()
-  /// A bit for each core that has unexplored lists.
-  private let waiting: FlatList<UInt64> = FlatList()
-  private var waitingCount: Int = 0
-  private var cursor: Int = 0
+  private var queue: CoreQueue = CoreQueue()
   /// The actions that lose messages without using a fault budget.
   private let losses: FlatList<Int> = FlatList()
   private let lossyNetworks: UInt8
@@ -45,20 +42,20 @@ final class Sweep: SetPass {
 
   deinit {
     cores.deallocate()
-    waiting.deallocate()
+    queue.deallocate()
     losses.deallocate()
   }
 
-  var isFinished: Bool { waitingCount == 0 || judge.hasFinalFinding }
+  var isFinished: Bool { queue.count == 0 || judge.hasFinalFinding }
 
   func addInitial(_ set: Diagram, to core: Int) -> Bool {
     prepare(core)
-    if add(set, to: core, isClosed: false) { wake(core) }
+    if add(set, to: core, isClosed: false) { queue.insert(core) }
     return !model.lists(of: set, satisfying: CompiledParts.constraint, in: core).isEmpty
   }
 
   func advance() {
-    let core = takeWaitingCore()
+    let core = queue.take()
     let before = sets[core].explored
     while sets[core].explored != sets[core].reached && !diagrams.isAborted && !judge.hasFinalFinding {
       takeSteps(within: core)
@@ -69,7 +66,7 @@ final class Sweep: SetPass {
       guard case .leads(let target, let effect) = step.result else {
         return judge.noteFinding(of: step, in: core, depth: 0)
       }
-      if target != core && take(step, effect, from: core, to: target) { wake(target) }
+      if target != core && take(step, effect, from: core, to: target) { queue.insert(target) }
     }
     judge.checkStopping(set, in: core, depth: 0)
   }
@@ -145,36 +142,12 @@ final class Sweep: SetPass {
 
       let job = SealedRunner.Job(index: action, checks: .none)
       let learner = model.learner
-      guard learner.learn(job, in: core, receiving: UInt16(message), .silent), !learner.hasConditions,
+      guard learner.learn(job, Situation(core: core, message: UInt16(message), others: .silent)),
+        !learner.hasConditions,
         learner.result.count == 3, learner.result[1] == core, learner.result[2] == Effects.none,
         learner.order(of: network) != .fifo
       else { continue }
       cores[core].lossyNetworks |= 1 << network
-    }
-  }
-
-  // MARK: The order of cores
-
-  private func wake(_ core: Int) {
-    if core >> 6 >= waiting.count { waiting.append(repeating: 0, count: core >> 6 + 1 - waiting.count) }
-    let bit: UInt64 = 1 &<< UInt64(core & 63)
-    if waiting[core >> 6] & bit == 0 { waitingCount &+= 1 }
-    waiting[core >> 6] |= bit
-  }
-
-  private func takeWaitingCore() -> Int {
-    while true {
-      if cursor >> 6 >= waiting.count { cursor = 0 }
-      let later = waiting[cursor >> 6] &>> UInt64(cursor & 63)
-      guard later != 0 else {
-        cursor = (cursor | 63) + 1
-        continue
-      }
-      let core = cursor + later.trailingZeroBitCount
-      waiting[core >> 6] &= ~(1 &<< UInt64(core & 63))
-      waitingCount -= 1
-      cursor = core + 1
-      return core
     }
   }
 }

@@ -74,8 +74,10 @@ final class Variants {
       _ = take(variant)
       variant = variants[variant].older
     }
-    while !rest.isEmpty && learner.learn(job, in: core, receiving: message, rest) {
-      if !job.isPredicate { learner.offerSteps(of: job.index, in: core, receiving: message, rest) }
+    while !rest.isEmpty, case let situation = Situation(core: core, message: message, others: rest),
+      learner.learn(job, situation)
+    {
+      if !job.isPredicate { learner.offerSteps(of: job.index, situation) }
       if !take(addLearned(to: &chain.pointee)) {
         learner.giveUp(because: learner.part(of: job), "has a result that does not fit its own state")
       }

@@ -1,5 +1,6 @@
 import DistCheckKernel
 import DistCheckLanguage
+import DistCheckReporting
 import DistCheckSearch
 import DistCheckStateSpace
 
@@ -17,6 +18,33 @@ extension CheckTask {
       result.facts.size?.fields.contains(where: { $0.isGrowing && $0.name == growth.field }) == false
     else { return }
     result.facts.size?.advice.insert(growth.remark, at: 0)
+  }
+
+  /// Says whether a stopped search would finish with network sets, if symmetry or temporal properties have ruled them
+  /// out.
+  func addAdviceOnNetworkSets(to result: inout CheckResult, _ checker: Checker) {
+    guard let reason = result.stopReason, [.timeout, .interrupt, .memory].contains(reason), result.facts.size != nil,
+      checker.mayFinishWithNetworkSets
+    else { return }
+    if reason != .memory { SideBudget.current.allow(.seconds(reason == .interrupt ? 1 : 3)) }
+    // Symmetry can hide this many states behind each stored one.
+    let covered = Double(result.distinctStates) * (checker.system.symmetry?.permutationCount ?? 1)
+    guard let trial = checker.tryNetworkSets(within: .seconds(5)), trial.isFinished || Double(trial.states) > covered
+    else { return }
+
+    let changes = [trial.checksSafetyOnly ? "with --safety" : nil, trial.dropsSymmetry ? "without symmetry" : nil]
+    let time = formatted(seconds: trial.time / .seconds(1))
+    let outcome =
+      trial.isFinished
+      ? "would finish: a trial took \(time) for \(counted(trial.states, "state"))"
+      : "may finish: a trial of \(time) found \(counted(trial.states, "state")), but not all"
+    result.facts.size?.advice.insert(
+      "\(changes.compactMap(\.self).joined(separator: " and ")), the search can use network sets, and \(outcome)", at: 0
+    )
+    if !trial.dropsSymmetry {
+      let effect = "check all but the temporal properties, for all networks of a state at once"
+      result.facts.size?.suggestions.insert(Suggestion(effect: effect, options: ["--safety"]), at: 0)
+    }
   }
 
   /// Suggests options that would reduce the number of states. The `distcheck` command adds the suggestion of a smaller

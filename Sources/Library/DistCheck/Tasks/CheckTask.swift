@@ -212,6 +212,7 @@ struct CheckTask: ModelTask {
       addGrowth(to: &result, within: .seconds(10))
     }
     result.facts.size?.suggestions = suggestions(for: checker)
+    addAdviceOnNetworkSets(to: &result, checker)
   }
 
   /// Makes a long search send two things along with its progress, each once: a warning about a field that grows

@@ -1,0 +1,284 @@
+import DistCheckSwift
+import TestSupport
+import Testing
+
+@testable import DistCheckKernel
+@testable import DistCheckSearch
+
+/// A search must have the same verdicts, counts and trace lengths with network sets as without them.
+@Suite(.timed) struct NetworkSetTests {
+  /// What has to agree. Among traces of the same length, the two searches may choose different ones.
+  private struct Outcome: Equatable {
+    let verdict: CheckResult.Verdict
+    let stopReason: StopReason?
+    let counts: [Int]
+    let properties: [CheckResult.Property.Verdict]
+    let traceLengths: [Int?]
+    let coverage: [[Int]]
+    let remarkCount: Int
+    let mayStopEverywhere: Bool
+
+    init(_ result: CheckResult, hasOrder: Bool) {
+      verdict = result.verdict
+      stopReason = result.stopReason
+      counts =
+        [result.distinctStates, result.generatedStates, result.statesOutsideConstraint, result.unexploredStates]
+        + (hasOrder ? [result.depth] : [])
+      properties = result.properties.map(\.verdict)
+      traceLengths = result.properties.map { $0.trace?.steps.count } + [result.fault?.trace?.steps.count]
+      coverage = result.actions.map { [$0.coverage.enabled, $0.coverage.taken, hasOrder ? $0.coverage.newStates : 0] }
+      remarkCount = result.remarks.count
+      mayStopEverywhere = result.facts.mayStopEverywhere
+    }
+  }
+
+  private func check(
+    _ system: TransitionSystem, bounds: Bounds = Bounds(), witnesses: Set<String> = [],
+    _ adjust: (inout NetworkSetOptions) -> Void
+  ) -> CheckResult {
+    var system = system
+    system.findHiddenInputs = nil
+    var options = SearchOptions(threads: 1)
+    options.tables.use = .never
+    options.networkSets.use = .always
+    options.networkSets.exactDepthLimit = 0
+    adjust(&options.networkSets)
+    return Checker(system, bounds: bounds, options: options, wantedWitnesses: witnesses).check()
+  }
+
+  private func randomSystem(seed: Int) throws -> TransitionSystem {
+    let system =
+      switch seed % 4 {
+      case 0: try RandomPost<OneNetwork<Int>>(seed: seed).lowered()
+      case 1: try RandomPost<TwoNetworks<Int>>(seed: seed).lowered()
+      case 2: try RandomPost<OneNetwork<[Int]>>(seed: seed).lowered()
+      default: try RandomPost<TwoNetworks<String>>(seed: seed).lowered()
+      }
+    return seed % 5 == 0 ? system.withFaults([.crash: 1, .loss: 1, .duplication: 1, .overflow: 2]) : system
+  }
+
+  @Test func randomProtocolsAgreeWithTheExplicitSearch() throws {
+    let seeds = Scale.first(small: 3, ci: 60, of: 0..<500)
+    var sweeps = 0
+    var verdicts: Set<CheckResult.Verdict> = []
+
+    for seed in seeds {
+      let bounds = Bounds(maxDepth: seed % 13 == 7 ? 5 : nil)
+      let witnesses: Set<String> = seed % 11 == 6 ? ["goal"] : []
+      let explicit = check(try randomSystem(seed: seed), bounds: bounds, witnesses: witnesses) { $0.use = .never }
+      let system = try randomSystem(seed: seed)
+      let sets = check(system, bounds: bounds, witnesses: witnesses) { options in
+        options.exactDepthLimit = seed % 7 == 3 ? 1_000_000 : 0
+        options.leastCollected = [1, 2, 3, 1_000][seed / 4 % 4]
+        options.maxCandidates = [1, 2, 3, 256, 256][seed / 3 % 5]
+        options.leastWalkedSteps = 40
+      }
+
+      #expect(explicit.facts.networkSets == nil)
+      // A finding in an initial state ends the search before it can use the sets.
+      guard explicit.generatedStates > system.initialStates.count || sets.facts.networkSets != nil else { continue }
+      let statistics = try #require(sets.facts.networkSets, "seed \(seed)")
+      #expect(statistics.obstacle == nil, "seed \(seed)")
+      let hasOrder = statistics.hasExactDepth
+      #expect(Outcome(sets, hasOrder: hasOrder) == Outcome(explicit, hasOrder: hasOrder), "seed \(seed)")
+
+      if sets.verdict == .violated, let trace = sets.counterexample {
+        #expect(try Checker(system).replay(trace.token).trace.steps.count == trace.steps.count, "seed \(seed)")
+      }
+      if !hasOrder { sweeps += 1 }
+      verdicts.insert(explicit.verdict)
+    }
+    #expect(Scale.isSmall || 4 * sweeps > seeds.count && verdicts.count == 4, "\(sweeps) sweeps, \(verdicts)")
+  }
+
+  // MARK: Closed formulas
+
+  /// A server sends `rounds` letters to each client, all at once, and the network may lose any of them.
+  private struct Mailing: Specification {
+    struct Letter: NetworkMessage { var to: Int, round: Int }
+    struct State {
+      var round = 0
+      var network: Network<80, Letter>
+    }
+
+    var clients = 4
+    var rounds = 2
+    var transport = Transport.unordered.losing
+
+    var initial: Initial<State> { State(network: Network(transport)) }
+    var actions: Actions<State> {
+      Action("Send") { s in
+        s.round < rounds
+      } then: { s in
+        s.round += 1
+        for client in 0..<clients { s.network.send(Letter(to: client, round: s.round)) }
+      }
+      Action("Lose", losing: \.network)
+    }
+    func mayStop(_ s: State) -> Bool { true }
+    static var models: Models { [] }
+  }
+
+  @Test func anUnorderedNetworkHasEverySubsetOfItsLetters() throws {
+    let result = check(try Mailing(clients: 15, rounds: 3).lowered()) { _ in }
+    let subsets = (0...3).map { 1 << (15 * $0) }
+    #expect(result.verdict == .holds)
+    #expect(result.distinctStates == subsets.reduce(0, +))
+    #expect(result.distinctStates > 1_000_000_000_000)
+    // Each letter is in half of the subsets, and all states but those of the last round can send.
+    let losses = (0...3).reduce(0) { $0 + 15 * $1 * subsets[$1] / 2 }
+    #expect(result.generatedStates == 1 + losses + subsets.dropLast().reduce(0, +))
+    #expect(result.facts.networkSets?.cores == 4)
+  }
+
+  @Test func eachLinkOfAFIFONetworkHasEverySuffixOfItsLetters() throws {
+    let result = check(try Mailing(clients: 20, rounds: 3, transport: .fifo.losing).lowered()) {
+      $0.exactDepthLimit = .max
+    }
+    #expect(
+      result.distinctStates
+        == (1...4).reduce(0) { sum, suffixes in sum + (0..<20).reduce(1) { power, _ in power * suffixes } })
+    #expect(result.distinctStates > 1_000_000_000_000)
+    #expect(result.depth == 1 + 3 + 60)
+  }
+
+  @Test func aCountBeyondIntIsALowerBound() throws {
+    let result = check(try Mailing(clients: 35, rounds: 2).lowered()) { _ in }
+    #expect(result.verdict == .holds)
+    #expect(result.distinctStates == .max && result.generatedStates == .max)
+  }
+
+  // MARK: Choosing and giving up
+
+  @Test func theSetsTakeOverWhenTheyPay() throws {
+    let result = check(try Mailing(clients: 15, rounds: 2).lowered()) { options in
+      options.use = .auto
+      options.leastStates = 200
+    }
+    #expect(result.facts.networkSets?.isUsed == true)
+    #expect(result.distinctStates == 1 + 1 << 15 + 1 << 30)
+  }
+
+  /// Nearly every state has a core of its own.
+  private struct Counting: Specification {
+    struct Tick: NetworkMessage {}
+    struct State {
+      var left = 0
+      var right = 0
+      var network = Network<1, Tick>(.unordered)
+    }
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Left") { s in
+        s.left < 99
+      } then: { s in
+        s.left += 1
+      }
+      Action("Right") { s in
+        s.right < 99
+      } then: { s in
+        s.right += 1
+      }
+    }
+    func mayStop(_ s: State) -> Bool { true }
+    static var models: Models { [] }
+  }
+
+  @Test func theSearchStaysExplicitWhenTheyDoNot() throws {
+    let result = check(try Counting().lowered()) { options in
+      options.use = .auto
+      options.leastStates = 200
+    }
+    #expect(result.facts.networkSets?.obstacle?.reason.contains("as fast as the states") == true)
+    #expect(result.distinctStates == 100 * 100 && result.depth == 199)
+  }
+
+  @Test(arguments: [1, 2, 3]) func theSearchContinuesWhenNumbersRunOut(maxCores: Int) throws {
+    let result = check(try Mailing(clients: 1, rounds: 4).lowered()) { $0.maxCores = maxCores }
+    #expect(result.facts.networkSets?.obstacle?.reason.contains("too many") == true)
+    #expect(result.verdict == .holds && result.distinctStates == 31)
+  }
+
+  private struct Misuse: Specification {
+    enum Kind: CaseIterable {
+      case loop, replacing, counter, maximum, firstOnly, nesting, manyRemovals, countAfterSending, shortCircuit
+    }
+    struct Note: NetworkMessage { var number: Int }
+    struct State {
+      var sent = 0
+      var seen = 0
+      var network: Network<8, Note>
+    }
+
+    var kind = Kind.loop
+
+    var initial: Initial<State> { State(network: Network(kind == .countAfterSending ? .growing : .unordered.losing)) }
+    var actions: Actions<State> {
+      Action("Send") { s in
+        s.sent < 7
+      } then: { s in
+        s.network.send(Note(number: s.sent))
+        s.sent += 1
+      }
+      Action("Lose", losing: \.network)
+      Action("Misuse") { s in
+        s.sent == 7 && s.seen == 0
+      } then: { s in
+        s.seen = 1 + misuse(&s.network)
+      }
+    }
+
+    private func misuse(_ network: inout Network<8, Note>) -> Int {
+      var result = 0
+      switch kind {
+      case .loop: for note in network { result += note.number }
+      case .replacing: network = Network(.unordered.losing)
+      case .counter:
+        network.removeAll { note in
+          result += 1
+          return note.number > 3
+        }
+      case .maximum:
+        _ = network.allSatisfy { note in
+          result = max(result, note.number)
+          return true
+        }
+      case .firstOnly:
+        var isFirst = true
+        network.removeAll { _ in exchange(&isFirst, with: false) }
+      case .nesting: result = network.count { note in network.contains { $0.number == note.number + 1 } }
+      case .manyRemovals: for number in 0..<7 { network.removeAll { $0.number == number } }
+      case .countAfterSending:
+        network.send(Note(number: 0))
+        result = network.count
+      case .shortCircuit:
+        guard network.contains(Note(number: 0)) else { break }
+        _ = network.contains { note in
+          if note.number > 0 { specificationFailure("the first note decides") }
+          return true
+        }
+      }
+      return result
+    }
+
+    func mayStop(_ s: State) -> Bool { true }
+    static var models: Models { [] }
+  }
+
+  @Test func otherUsesOfANetworkKeepTheSearchExplicit() throws {
+    let reasons: [Misuse.Kind: String] = [
+      .loop: "as a whole", .replacing: "as a whole", .counter: "side effect", .maximum: "side effect",
+      .firstOnly: "side effect", .nesting: "nests", .manyRemovals: "too many", .countAfterSending: "growing",
+      .shortCircuit: "fails on some",
+    ]
+    for kind in Misuse.Kind.allCases {
+      let sets = check(try Misuse(kind: kind).lowered()) { _ in }
+      let explicit = check(try Misuse(kind: kind).lowered()) { $0.use = .never }
+      let reason = try #require(sets.facts.networkSets?.obstacle?.reason, "\(kind)")
+      #expect(reason.hasPrefix("action Misuse") && reason.contains(reasons[kind] ?? "?"), "\(kind): \(reason)")
+      #expect(sets.verdict == .holds)
+      #expect(Outcome(sets, hasOrder: true) == Outcome(explicit, hasOrder: true), "\(kind)")
+    }
+  }
+}
