@@ -94,6 +94,8 @@ import Testing
       case .versionComparison: "`distcheck diff`"
       case .expectedError: "`.expects(.fails)`"
       case .possibility: "an `AlwaysPossible` property"
+      case .stateLimit: "`--max-states`"
+      case .unsealableNetworks: "other uses of networks"
       case nil: ""
       }
     let causes =
@@ -103,7 +105,7 @@ import Testing
       switch rule.effect {
       case .turnsOff: "turned off"
       case .refuses: "refused"
-      case .refusesExplicitRequests: "refused; by default, timing chooses"
+      case .refusesExplicitRequests: "refused; by default, the search chooses"
       case .limits: "tried"
       }
     let reason = rule.reason.replacing(/--[a-z-]+/) { "`\($0.output)`" }
