@@ -140,6 +140,7 @@ struct MessagingCore: Hashable {
       seen[key] = seen[key, default: []].filter { $0 & ~sent != 0 } + [sent]
 
       var successors: [(Key, UInt64)] = []
+      var larger = sent
       for node in 0..<nodes {
         var crashed = Key(core: key.core, crashes: key.crashes - 1)
         crashed.core.phases[node] = 0
@@ -163,11 +164,11 @@ struct MessagingCore: Hashable {
               if let body = rule.body { more |= bit(node, other, body) }
             }
             successors.append((next, more))
+            if next == key && !(drops && rule.dropped != nil) { larger |= more }
           }
         }
       }
 
-      let larger = successors.filter { $0.0 == key && sent & ~$0.1 == 0 }.reduce(sent) { $0 | $1.1 }
       stack += larger == sent ? successors : [(key, larger)]
     }
     return Set(seen.keys.map(\.core))

@@ -40,6 +40,7 @@ import Testing
     system.findHiddenInputs = nil
     var options = SearchOptions(threads: 1)
     options.tables.use = .never
+    options.checksLiveness = false
     options.networkSets.use = .always
     options.networkSets.exactDepthLimit = 0
     adjust(&options.networkSets)
@@ -153,7 +154,7 @@ import Testing
   @Test func theSetsTakeOverWhenTheyPay() throws {
     let result = check(try Mailing(clients: 15, rounds: 2).lowered()) { options in
       options.use = .auto
-      options.leastStates = 200
+      options.leastExplicitWork = 200
     }
     #expect(result.facts.networkSets?.isUsed == true)
     #expect(result.distinctStates == 1 + 1 << 15 + 1 << 30)
@@ -188,7 +189,7 @@ import Testing
   @Test func theSearchStaysExplicitWhenTheyDoNot() throws {
     let result = check(try Counting().lowered()) { options in
       options.use = .auto
-      options.leastStates = 200
+      options.leastExplicitWork = 200
     }
     #expect(result.facts.networkSets?.obstacle?.reason.contains("as fast as the states") == true)
     #expect(result.distinctStates == 100 * 100 && result.depth == 199)

@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckSwift
 import TestSupport
 
@@ -7,31 +8,32 @@ struct PostLetter<Payload: MailPayload>: NetworkMessage {
   var payload: Payload
 }
 
+typealias Post<Payload: MailPayload> = Network<4, PostLetter<Payload>>
+
 /// The part of a `RandomPost`'s state that holds its networks.
 protocol PostOffice {
   associatedtype Payload: MailPayload
-  typealias Post = Network<4, PostLetter<Payload>>
 
   init(_ transport: (Int) -> Transport)
-  static var networks: [WritableKeyPath<Self, Post>] { get }
+  static var networks: [WritableKeyPath<Self, Post<Payload>>] { get }
 }
 
 struct OneNetwork<Payload: MailPayload>: PostOffice {
-  var only: Post
+  var only: Post<Payload>
 
   init(_ transport: (Int) -> Transport) { only = Network(transport(0)) }
-  static var networks: [WritableKeyPath<Self, Post>] { [\.only] }
+  static var networks: [WritableKeyPath<Self, Post<Payload>>] { [\.only] }
 }
 
 struct TwoNetworks<Payload: MailPayload>: PostOffice {
-  var first: Post
-  var second: Post
+  var first: Post<Payload>
+  var second: Post<Payload>
 
   init(_ transport: (Int) -> Transport) {
     first = Network(transport(0))
     second = Network(transport(1))
   }
-  static var networks: [WritableKeyPath<Self, Post>] { [\.first, \.second] }
+  static var networks: [WritableKeyPath<Self, Post<Payload>>] { [\.first, \.second] }
 }
 
 /// A protocol whose rules are drawn from a seed. It uses its networks in every way that network sets support.
@@ -63,8 +65,8 @@ struct RandomPost<Office: PostOffice>: Specification {
     return Int(random.next() % UInt64(limit))
   }
 
-  private var networks: [WritableKeyPath<State, Office.Post>] {
-    Office.networks.map { (\State.office).appending(path: $0) }
+  private var networks: [WritableKeyPath<State, Post<Office.Payload>>] {
+    Office.networks.map { (\State.office as WritableKeyPath<State, Office>).appending(path: $0) }
   }
 
   func transport(_ network: Int) -> Transport {
@@ -108,7 +110,7 @@ struct RandomPost<Office: PostOffice>: Specification {
     case .allSatisfy: return network.allSatisfy { !matches($0, rule, s.summary) || $0.from == 0 }
     case .countWhere: return network.count { matches($0, rule, s.summary) } < 2
     case .filteredCopy:
-      let copy: Office.Post = network.filter { matches($0, rule, s.summary) }
+      let copy: Post<Office.Payload> = network.filter { matches($0, rule, s.summary) }
       return copy.count < 2
     case .trapping:
       return network.allSatisfy {
@@ -138,7 +140,9 @@ struct RandomPost<Office: PostOffice>: Specification {
       s.highest = max(s.highest, number)
       s[keyPath: path].send(letter(from: node, number: number))
     }
-    if draw(23, rule, below: 8) == 0 { remove(from: &s, rule + 1_000) }
+    // Network sets cannot always tell whether a growing network had room before a removal.
+    let isGrowing = networks.indices.contains { transport($0).isGrowing }
+    if !isGrowing && draw(23, rule, below: 8) == 0 { remove(from: &s, rule + 1_000) }
     if draw(24, rule, below: 8) == 0 && !look(s, rule + 2_000, isChanged: true) { return }
     if draw(25, rule, s.summary, s.sendings, below: 400) == 0 { specificationFailure("the step fails") }
 
@@ -200,6 +204,7 @@ struct RandomPost<Office: PostOffice>: Specification {
           || draw(38, before.summary, after.summary, after.sendings, below: 10) > 0
       }
     }
+    Eventually("left out") { s in s.sendings > 100 }
     Sometimes("goal") { s in s.sendings >= 2 && (draw(39, below: 2) == 0 || !look(s, 105) || s.summary > 3) }
   }
 

@@ -179,7 +179,8 @@ struct FeatureRun: Hashable {
     }
 
     options.networkSets.use = uses(.networkSets) ? .auto : .never
-    options.networkSets.leastStates = uses(.spilling) ? 5_000 : 60
+    options.networkSets.leastExplicitWork = uses(.spilling) ? 12_000 : uses(.stepCache) ? 800 : 120
+    options.networkSets.leastTrial = 100_000_000
 
     options.tables.use = .never
     if uses(.tables) || uses(.stepCache) { options.tables = TableThresholds(rows: 1_000) }

@@ -3,8 +3,10 @@ package struct NetworkSetOptions: Equatable, Sendable {
   package var use: ShortcutUse = .auto
   /// A search with at most this many states has to give the exact depth, which takes a slower pass by levels.
   package var exactDepthLimit: Int = 1_000_000_000
-  /// The number of states that the explicit search stores before `auto` tries network sets.
-  package var leastStates: Int = 8_192
+  /// The work of the explicit search before `auto` tries network sets, and the work that they then get in any case. One
+  /// unit takes a few dozen nanoseconds.
+  package var leastExplicitWork: Int = 100_000
+  package var leastTrial: Int = 20_000
 
   // Tests make the following numbers small.
 

@@ -7,7 +7,7 @@ extension BreadthFirstSearch {
   func tryNetworkSets() {
     guard let supervisor = networkSetSupervisor, next.isEmpty, !isAnyWorkerBusy else { return }
     let explicit = NetworkSetSupervisor.ExplicitSearch(
-      counters: counters, depth: depth, byteCount: byteCount,
+      counters: counters, byteCount: byteCount,
       reachedGoals: Set(system.properties.indices.filter { findings.properties[$0] != nil }))
 
     let hasEnded = supervisor.takeTurn(after: explicit) { sets in
@@ -60,6 +60,7 @@ extension BreadthFirstSearch {
     result.isComplete = isFinished && sets.isComplete
     result.stopReason = isFinished ? (sets.isCut ? .maxDepth : nil) : stopReason
     if result.isComplete { for index in result.properties.indices { result.properties[index].verdict = .holds } }
+    liveness?.add(to: &result, system, control)
 
     var found = supervisor.findings
     found.merge(findings)

@@ -11,14 +11,11 @@ final class NetworkSetSupervisor {
   /// What the explicit search has done so far.
   struct ExplicitSearch {
     let counters: SearchCounters
-    let depth: Int
     let byteCount: Int
     /// The `sometimes` properties that have a witness.
     let reachedGoals: Set<Int>
   }
 
-  /// The work that the sets get in any case.
-  private static var leastTrial: Double { 100_000 }
   /// The share of its own work that the explicit search gives to the sets. It is larger the closer they are to paying.
   private static var trialShares: ClosedRange<Double> { 1 / 64...1 / 8 }
   /// The sets keep their turn while they need less than this share of the explicit search's work for their states.
@@ -59,7 +56,7 @@ final class NetworkSetSupervisor {
   /// - Parameter pause: Is called regularly.
   /// - Returns: Whether the sets have ended the search. They then have its result.
   func takeTurn(after explicit: ExplicitSearch, pause: (NetworkSetSearch) -> Void) -> Bool {
-    guard obstacle == nil, options.use == .always || explicit.counters.storedStates >= options.leastStates,
+    guard obstacle == nil, options.use == .always || work(of: explicit) >= Double(options.leastExplicitWork),
       let search = search ?? begin(explicit)
     else { return false }
 
@@ -94,18 +91,23 @@ final class NetworkSetSupervisor {
     return search
   }
 
-  private func pays(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
+  /// The time of the explicit search, in the unit of the sets' work.
+  private func work(of explicit: ExplicitSearch) -> Double {
     // These are the times of a state and of a step with the step cache, or else with the transition cache.
     let costs: (state: Double, step: Double) = suitsStepCache ? (6, 2) : (1, 0.25)
-    let counters = explicit.counters
-    let explicitWork = costs.state * Double(counters.exploredStates) + costs.step * Double(counters.generatedStates)
+    return costs.state * Double(explicit.counters.exploredStates) + costs.step
+      * Double(explicit.counters.generatedStates)
+  }
+
+  private func pays(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
+    let explicitWork = work(of: explicit)
     let states = Double(search.stateCount) + Double(search.knownStateCount ?? 0) / 4
-    let savedWork = states * explicitWork / Double(max(1, counters.exploredStates))
+    let savedWork = states * explicitWork / Double(max(1, explicit.counters.exploredStates))
 
     let work = Double(search.work.current)
     let trial = min(max(Self.trialShares.lowerBound, savedWork / max(1, work) / 8), Self.trialShares.upperBound)
     // The first levels have few states for each core, so a pass by levels may use as much as the sweep before it.
-    let allowance = Self.leastTrial + trial * explicitWork + Double(search.work.earlier)
+    let allowance = Double(options.leastTrial) + trial * explicitWork + Double(search.work.earlier)
     return search.isNearlyDone || work < allowance + share * savedWork
   }
 

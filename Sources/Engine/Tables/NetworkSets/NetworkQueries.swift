@@ -263,7 +263,12 @@ final class NetworkQueries {
     let visible = visibleMessages(in: view)
     let room = UInt16(messages.networks[view.network].capacity - shown)
     guard countInWitness(visible) <= room else {
+      // On a growing network the sent messages may have been in flight already, so the error holds only for this list.
       _ = answer(visible, isExact: true)
+      for message in witness.elements where messages.facts[Int(message)].order == .growing {
+        filters.list(message)
+        _ = answer(filters.takeListed(), isExact: false)
+      }
       specificationFailure(EvaluationError.fullNetwork, messages.networks[view.network].capacity)
     }
     require(Condition(filter: visible, least: 0, most: room))

@@ -50,6 +50,7 @@ final class SetLearner {
   /// The result of the last `learn`: its status, and then the target and the effect of each step.
   let result: FlatList<UInt32> = FlatList()
   private(set) var runCount: Int = 0
+  private(set) var offerCount: Int = 0
   private(set) var obstacle: NetworkSetStatistics.Obstacle?
   /// The part that was being evaluated when the search was stopped, if any.
   private(set) var unfinished: SpecificationPart?
@@ -203,7 +204,7 @@ final class SetLearner {
         _, _ in true
       }
     }
-    if isHarmless != nil { giveUp(because: part(of: job), "has a predicate that fails on some messages") }
+    if isHarmless != nil { giveUp(because: part(of: job), "fails on some combinations of messages") }
     return isHarmless == nil
   }
 
@@ -273,6 +274,7 @@ final class SetLearner {
       }
     }
     _ = sample.endLevel()
+    offerCount += 1
   }
 
   /// Keeps a state for the test for hidden inputs, if the code has read the clock or a random number.

@@ -3,10 +3,9 @@ import DistCheckRuntime
 
 /// A transition system whose states are handled as sets: everything that the search has learned, and the diagrams.
 final class SetModel {
-  /// The time of one run of the specification's code, and of one call of a predicate on a message, in the unit of
-  /// `Diagrams.work`.
+  /// The time of one run of the specification's code, and of adding a step to the sample, in the unit of `Diagrams.work`.
   private static var workPerRun: Int { 6 }
-  private static var workPerCandidate: Int { 1 }
+  private static var workPerOffer: Int { 40 }
 
   let system: TransitionSystem
   /// `parts` does not retain the closures of these checks.
@@ -53,7 +52,7 @@ final class SetModel {
   /// A repeatable measure of the time spent so far.
   var work: Int {
     diagrams.work + steps.work + variants.work + Self.workPerRun * learner.runCount
-      + Self.workPerCandidate * learner.queries.evaluationCount
+      + Self.workPerOffer * learner.offerCount + learner.queries.evaluationCount
   }
 
   var bytesBesideDiagrams: Int {
