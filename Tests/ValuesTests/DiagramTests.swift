@@ -76,7 +76,7 @@ import Testing
       #expect(diagrams.subtracting(diagram(others), from: set) == diagram(lists.subtracting(others)))
 
       for message in messages {
-        let key = MessageKey(message, diagrams.messages)
+        let key = diagrams.order[message]
         let taken = diagrams.taking(key, from: set)
         #expect(taken == diagram(lists.compactMap { taking(message, $0) }))
         #expect(diagrams.prepending(key, to: taken) == diagram(lists.filter { taking(message, $0) != nil }))

@@ -28,7 +28,6 @@ final class NetworkSetSupervisor {
   private var obstacle: NetworkSetStatistics.Obstacle?
   let setup: SearchSetup
   let control: UnsafeMutablePointer<SearchControl>
-  let share = Double(knob("SHARE", 50)) / 100  //TMP
   private let needsPaths: Bool
   private lazy var suitsStepCache: Bool = setup.system.suitsStepCache
   private let options: NetworkSetOptions
@@ -74,11 +73,6 @@ final class NetworkSetSupervisor {
     } isReported: { _ in
       false
     }
-    if knob("DBG", 0) > 0 {
-      print(
-        "turn", explicit.counters.storedStates, explicit.counters.generatedStates, "sets", search.stateCount,
-        search.coreCount, search.work, search.debug, search.status)
-    }  //TMP
     pause(search)
     return endsSearch(search)
   }
@@ -108,7 +102,7 @@ final class NetworkSetSupervisor {
     let trial = min(max(Self.trialShares.lowerBound, savedWork / max(1, work) / 8), Self.trialShares.upperBound)
     // The first levels have few states for each core, so a pass by levels may use as much as the sweep before it.
     let allowance = Double(options.leastTrial) + trial * explicitWork + Double(search.work.earlier)
-    return search.isNearlyDone || work < allowance + share * savedWork
+    return search.isNearlyDone || work < allowance + Self.payingShare * savedWork
   }
 
   private func endsSearch(_ search: NetworkSetSearch) -> Bool {

@@ -31,7 +31,7 @@ extension Diagrams {
 
   /// The set that has only the list of these messages, sent in this order.
   func only(_ sent: some Sequence<UInt16>) -> Diagram {
-    sent.reduce(.silent) { sending(MessageKey($1, messages), to: $0) }
+    sent.reduce(.silent) { sending(order[$1], to: $0) }
   }
 
   /// Calls the body at least once with each message that occurs in a set, and says whether that occurrence is the

@@ -15,28 +15,6 @@ struct Diagram: Equatable, BitwiseCopyable {
   var isLeaf: Bool { node < 2 }
 }
 
-/// A message's place in a diagram. Lists are sorted by queue, and within a queue from old to new.
-///
-/// The queue that the search has met last comes first. A step usually receives and sends recent messages, so it then
-/// rebuilds only the top of a diagram.
-struct MessageKey: Comparable, BitwiseCopyable {
-  let raw: UInt32
-
-  static var last: MessageKey { MessageKey(raw: .max) }
-
-  private init(raw: UInt32) { self.raw = raw }
-
-  @inline(__always)
-  init(_ message: UInt16, _ messages: MessageNumbers) {
-    raw = UInt32(0xFFFE &- messages.facts[Int(message)].queue) &<< 16 | UInt32(message)
-  }
-
-  var queue: UInt32 { raw &>> 16 }
-  var message: UInt16 { UInt16(truncatingIfNeeded: raw) }
-
-  static func < (left: MessageKey, right: MessageKey) -> Bool { left.raw < right.raw }
-}
-
 /// The nodes of all diagrams of a search, and the remembered results of operations on them.
 ///
 /// A diagram is a trie of lists with shared suffixes: a sequence decision diagram (Loekito, Bailey, Pei 2010). Like a
@@ -91,6 +69,7 @@ final class Diagrams {
   private var nextPoll: Int = 0
   private let leastCollected: Int
   private var survivors: Int = 0
+  let order: MessageOrder
 
   /// - Parameter leastCollected: The number of nodes below which no garbage is collected.
   init(_ messages: MessageNumbers, _ control: UnsafeMutablePointer<SearchControl>, maxBytes: Int, leastCollected: Int)
@@ -109,6 +88,7 @@ final class Diagrams {
     self.buckets = buckets
     self.memos = memos
     self.messages = messages
+    order = MessageOrder(messages)
     self.control = control
     self.maxBytes = maxBytes
     self.leastCollected = leastCollected
@@ -122,6 +102,7 @@ final class Diagrams {
     nodes.deallocate()
     buckets.deallocate()
     memos.deallocate()
+    order.deallocate()
   }
 
   var byteCount: Int { nodes.byteCount + buckets.byteCount + memos.byteCount }

@@ -48,7 +48,7 @@ final class Effects {
   }
 
   private func key(_ message: some BinaryInteger) -> MessageKey {
-    MessageKey(UInt16(truncatingIfNeeded: message), messages)
+    diagrams.order[UInt16(truncatingIfNeeded: message)]
   }
 
   private func isInGrowingNetwork(_ message: UInt32) -> Bool { messages.facts[Int(message)].order == .growing }

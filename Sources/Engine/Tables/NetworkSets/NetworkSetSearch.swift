@@ -84,7 +84,6 @@ package final class NetworkSetSearch {
   }
 
   private func endPass() {
-    if knob("DBG", 0) > 0 { print("endpass", debug) }  //TMP
     if levels == nil && pass.judge.hasFinalFinding {
       suspicion = pass.judge.findings.last { !isWitness($0.kind) }?.kind
       beginLevels(keeping: true)
@@ -146,9 +145,6 @@ package final class NetworkSetSearch {
   package var work: (current: Int, earlier: Int) { (model.work - workBeforePass, workBeforePass) }
   /// Whether all states are known, so that the search will finish soon.
   package var isNearlyDone: Bool { tally != nil }
-  package var debug: String {
-    "ops \(model.diagrams.work) runs \(model.learner.runCount) steps \(model.steps.work) nodes \(model.diagrams.nodes.count) msgs \(model.diagrams.messages.count)"
-  }  //TMP
   package var stateCount: UInt64 { sets.stateCount }
   package var coreCount: Int { sets.coreCount }
   /// Nil unless the search goes level by level.
@@ -190,5 +186,3 @@ package final class NetworkSetSearch {
   /// The states of a shortest path to a finding.
   package func path(to state: [UInt64], depth: Int) -> [[UInt64]]? { levels?.path(to: state, depth: depth) }
 }
-import DistCheckSystem  //TMP
-package func knob(_ n: String, _ d: Int) -> Int { getenv(n).map { Int(String(cString: $0))! } ?? d }  //TMP

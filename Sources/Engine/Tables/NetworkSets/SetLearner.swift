@@ -30,7 +30,7 @@ struct Situation {
   /// The lists without the received message.
   func others(_ diagrams: Diagrams) -> Diagram {
     guard haveMessage, let message else { return lists }
-    return diagrams.taking(MessageKey(message, diagrams.messages), from: lists)
+    return diagrams.taking(diagrams.order[message], from: lists)
   }
 }
 
@@ -167,6 +167,7 @@ final class SetLearner {
     for (index, step) in runner.steps.elements.enumerated() {
       let sent = UnsafeBufferPointer(start: runner.sent.base + Int(step.firstSent), count: Int(step.sentCount))
       let keepsMessage = loaded.message != nil && !step.takesMessage
+      diagrams.order.note(sending: sent, after: loaded.message)
       body(step.target)
       body(effects.number(keepsMessage: keepsMessage, removal: queries.removals[index], sent: sent))
     }

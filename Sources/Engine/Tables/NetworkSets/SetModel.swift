@@ -31,7 +31,7 @@ final class SetModel {
     self.system = system
     checks = PropertyChecks(system)
     parts = CompiledParts(system, checks, in: memory)
-    numbers = try ContentNumbers(system.layout, maxValues: options.maxCores)
+    numbers = try ContentNumbers(system.layout, maxValues: options.maxCores, maxMessages: MessageKey.messageLimit)
     diagrams = try Diagrams(numbers.messages, control, maxBytes: maxBytes, leastCollected: options.leastCollected)
     filters = try MessageFilters(numbers.messages, maxBytes: maxBytes)
     effects = try Effects(diagrams, filters, maxBytes: maxBytes)

@@ -168,7 +168,7 @@ final class SetSteps {
 
   /// The lists of the states in which a step is taken.
   func sources(_ others: Diagram, receiving message: UInt16?) -> Diagram {
-    message.map { diagrams.prepending(MessageKey($0, messages), to: others) } ?? others
+    message.map { diagrams.prepending(diagrams.order[$0], to: others) } ?? others
   }
 
   @inline(__always)
