@@ -110,5 +110,9 @@ struct RicartAgrawala<let nodes: Int>: Specification {
       .expects(.violates("mutual exclusion"))
     Model("a message is lost", RicartAgrawala<2>(transport: .unordered.losing)).faults([.loss: 1]).expects(.deadlocks)
     Model("nodes take their time", RicartAgrawala<2>()).fairness(.none).checking("nobody polls")
+
+    // A lost message can block a node forever, but never lets two nodes in.
+    Model("four nodes, any losses", RicartAgrawala<4>(transport: .unordered.losing))
+      .checking("mutual exclusion").mayStopAnywhere().nightly()
   }
 }

@@ -147,6 +147,8 @@ import Testing
     case .depthFirst: return try failing.distinctStates < without(bug: .invariant).distinctStates
     case .threads: return pair.first == .anyMessages ? holding.threads == 2 : holding.contention?.meetings ?? 0 > 0
     case .lossyStorage: return holding.loss != nil
+    // The sets finish the search before it has to spill.
+    case .spilling where pair.second == .networkSets: return holding.spilledBytes == 0
     case .spilling: return holding.spilledBytes > 0 && failing.spilledBytes > 0
     // `FeatureRun` has stopped the search and resumed it.
     case .checkpoints: return holding.checkpoint != nil && holding.depth > 4

@@ -179,7 +179,7 @@ struct FeatureRun: Hashable {
     }
 
     options.networkSets.use = uses(.networkSets) ? .auto : .never
-    options.networkSets.leastExplicitWork = uses(.spilling) ? 12_000 : uses(.stepCache) ? 800 : 120
+    options.networkSets.leastExplicitWork = uses(.stepCache) ? 800 : 120
     options.networkSets.leastTrial = 100_000_000
 
     options.tables.use = .never

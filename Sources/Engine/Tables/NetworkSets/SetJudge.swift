@@ -55,7 +55,7 @@ final class SetJudge {
     cover.deallocate()
   }
 
-  /// An explicit search no longer evaluates a goal after the level of its witness, and so misses later errors in it.
+  /// Like the explicit search, the pass by levels evaluates a goal only up to the level of its witness.
   func dropWitnessedGoals() {
     for goal in parts.goals where isWitnessed[goal] { isSought[goal] = false }
   }
