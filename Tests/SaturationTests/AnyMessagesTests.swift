@@ -84,7 +84,7 @@ private struct Scratch: Specification {
           count += 1
           return true
         }
-        board.y = count
+        board.y = count == 7 ? 1 : 0
         board.x = 2
       }, { $0.network = Network(.unordered) },
       { if $0.network.contains(.b) { $0.network.send(.c) } },

@@ -191,7 +191,7 @@ import Testing
       options.use = .auto
       options.leastExplicitWork = 200
     }
-    #expect(result.facts.networkSets?.obstacle?.reason.contains("as fast as the states") == true)
+    #expect(result.facts.networkSets?.obstacle?.reason.contains("much faster") == true)
     #expect(result.distinctStates == 100 * 100 && result.depth == 199)
   }
 
@@ -203,7 +203,8 @@ import Testing
 
   private struct Misuse: Specification {
     enum Kind: CaseIterable {
-      case loop, replacing, counter, maximum, firstOnly, nesting, manyRemovals, countAfterSending, shortCircuit
+      case loop, replacing, counter, threshold, table, maximum, firstOnly, nesting, manyRemovals, countAfterSending,
+        shortCircuit, chance
     }
     struct Note: NetworkMessage { var number: Int }
     struct State {
@@ -240,6 +241,18 @@ import Testing
           result += 1
           return note.number > 3
         }
+      case .threshold:
+        // Neither all known messages nor none of them give the result 1.
+        var numbers: Set<Int> = []
+        _ = network.allSatisfy { numbers.insert($0.number).inserted || true }
+        result = numbers.count == 3 ? 1 : 0
+      case .table:
+        var isSeen = [Bool](repeating: false, count: 7)
+        _ = network.allSatisfy { note in
+          isSeen[note.number] = true
+          return true
+        }
+        result = isSeen.count { $0 } == 3 ? 1 : 0
       case .maximum:
         _ = network.allSatisfy { note in
           result = max(result, note.number)
@@ -253,6 +266,7 @@ import Testing
       case .countAfterSending:
         network.send(Note(number: 0))
         result = network.count
+      case .chance: result = Int.random(in: 0...1_000) / 2_000
       case .shortCircuit:
         guard network.contains(Note(number: 0)) else { break }
         _ = network.contains { note in
@@ -267,11 +281,32 @@ import Testing
     static var models: Models { [] }
   }
 
+  private struct Resending: Specification {
+    struct Note: NetworkMessage {}
+    struct State { var network = Network<2, Note>(.unordered) }
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Resend") { s in
+        s.network.removeAll()
+        s.network.send(Note())
+      }
+    }
+    static var models: Models { [] }
+  }
+
+  @Test func sendingARemovedMessageAgainIsAHiddenDeadlock() throws {
+    let result = check(try Resending().lowered()) { _ in }
+    #expect(result.facts.networkSets?.isUsed == true)
+    #expect(result.remarks.count { $0.text.contains("hidden deadlock") } == 1)
+  }
+
   @Test func otherUsesOfANetworkKeepTheSearchExplicit() throws {
     let reasons: [Misuse.Kind: String] = [
       .loop: "as a whole", .replacing: "as a whole", .counter: "side effect", .maximum: "side effect",
+      .threshold: "side effect", .table: "side effect",
       .firstOnly: "side effect", .nesting: "nests", .manyRemovals: "too many", .countAfterSending: "growing",
-      .shortCircuit: "fails on some",
+      .shortCircuit: "fails on some", .chance: "random number",
     ]
     for kind in Misuse.Kind.allCases {
       let sets = check(try Misuse(kind: kind).lowered()) { _ in }

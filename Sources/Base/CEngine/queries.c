@@ -31,8 +31,11 @@ void ce_answer_network_filters(const void *context, ce_filter_answer answer) {
 ptrdiff_t ce_filter_network(ce_filter_call call, uint8_t transport, ptrdiff_t value) {
   if (filterAnswer == NULL) ce_signal(CE_NETWORK_READ, 0, 0);
   hasFiltered = true;
+  if (call == CE_FILTER_BEGIN) value = (ptrdiff_t)__builtin_dwarf_cfa();
   return filterAnswer(filterContext, call, transport, value);
 }
+
+ptrdiff_t ce_stack_position(void) { return (ptrdiff_t)__builtin_dwarf_cfa(); }
 
 bool ce_has_filtered_network(void) { return hasFiltered; }
 

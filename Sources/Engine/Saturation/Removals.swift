@@ -29,6 +29,7 @@ final class Removals {
     // An evaluation error may have ended the last run.
     inFlight = nil
     probe.abandon()
+    probe.stackTop = ce_stack_position()
     installAnswers()
     body()
     ce_answer_network_filters(nil, nil)
@@ -73,7 +74,7 @@ final class Removals {
     let seal = Layout.NetworkSite.number(sealedAs: transport)
     switch call {
     case CE_FILTER_BEGIN:
-      beginPredicate(onSeal: seal)
+      beginPredicate(onSeal: seal, caller: value)
       return 0
     case CE_FILTER_NEXT:
       return probe.next(afterMatch: value != 0).flatMap { inFlight?.table.records[Int($0)] }
@@ -83,9 +84,9 @@ final class Removals {
     }
   }
 
-  private func beginPredicate(onSeal seal: Int) {
+  private func beginPredicate(onSeal seal: Int, caller: Int) {
     if probe.isRunning { raiseSignal(.networkRead) }
-    probe.begin()
+    probe.begin(calledFrom: caller)
     guard let (set, table) = inFlight else { return }
     let gone = hiddenMessages(seal, width: set.width)
     for message in 0..<table.count

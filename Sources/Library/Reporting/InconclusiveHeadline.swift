@@ -24,6 +24,9 @@ struct InconclusiveHeadline {
   }
 
   private var nothingWrong: String {
+    if let suspicion = report.facts.networkSets?.suspicion {
+      return "the search has met \(suspicion), but has not yet found a path to confirm it"
+    }
     guard let loss = report.loss else { return "no problems found in the explored states" }
     return "no problems found in a lossy search (expected \(significant(loss.expectedOmissions)) states omitted)"
   }

@@ -4,7 +4,7 @@ extension NetworkSetStatistics: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("obstacle", \.obstacle), .key("cores", \.cores), .key("exactDepth", \.hasExactDepth),
-    .key("exactSteps", \.hasCountedSteps),
+    .key("exactSteps", \.hasCountedSteps), .sparse("unconfirmed", \.suspicion),
   ]
 }
 
@@ -28,20 +28,22 @@ extension Report {
   var finalPlan: [PlanEntry] {
     facts.plan.map { entry in
       guard entry.feature == SearchFeature.networkSets.title else { return entry }
-      return PlanEntry(feature: entry.feature, reason: entry.reason ?? reasonAgainstNetworkSets)
+      let untried = facts.networkSets == nil ? "the search was too small to try them" : nil
+      return PlanEntry(feature: entry.feature, reason: entry.reason ?? reasonAgainstNetworkSets ?? untried)
     }
   }
 
   /// Whether the search knows how many steps of each action have led to new states.
   package var hasCountedNewStates: Bool { spilledBytes == 0 && facts.networkSets?.hasExactDepth != false }
 
-  var depthText: String { facts.networkSets?.hasExactDepth == false ? "at least \(depth)" : "\(depth)" }
+  var depthText: String { facts.networkSets?.hasExactDepth == false ? "–" : "\(depth)" }
 
   /// A count of `Int.max` stands for any larger number.
   var distinctText: String { (distinctStates == .max ? "at least " : "") + grouped(distinctStates) }
 
-  var generatedText: String {
-    (generatedStates == .max || facts.networkSets?.hasCountedSteps == false ? "at least " : "")
-      + grouped(generatedStates)
+  /// Nil if the search was stopped before it counted its steps.
+  var generatedText: String? {
+    guard facts.networkSets?.hasCountedSteps != false else { return nil }
+    return (generatedStates == .max ? "at least " : "") + grouped(generatedStates)
   }
 }

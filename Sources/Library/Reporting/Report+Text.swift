@@ -118,9 +118,9 @@ extension Report {
     let states =
       reductions.contains("symmetry") ? counted(distinctStates, "orbit") : "\(distinctText) distinct"
     var parts = [
-      states + (reductions.contains { $0 != "symmetry" } ? " in a reduced search" : ""),
-      "\(generatedText) generated",
+      states + (reductions.contains { $0 != "symmetry" } ? " in a reduced search" : "")
     ]
+    if let generatedText { parts.append("\(generatedText) generated") }
     // The lower bound would only be the depth at which the network sets have taken over.
     if facts.networkSets?.hasExactDepth != false { parts.append("depth \(depth)") }
     parts += [formatted(seconds: seconds + (markov?.seconds ?? 0)), formatted(bytes: peakMemory)]

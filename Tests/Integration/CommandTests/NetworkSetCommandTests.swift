@@ -71,7 +71,7 @@ import Testing
 
   @Test func thePlanNamesTheLineThatKeepsASearchExplicit() async throws {
     let outcome = try await run("--safety --network-sets always --verbose -D scans=true")
-    let reason = #"because property "addressed" reads or replaces a network as a whole (mailing.swift:26)"#
+    let reason = #"because property "addressed" loops over a network, or uses it as a whole (mailing.swift:26)"#
     #expect(outcome.code == 0 && words(outcome).contains("no network sets, \(reason)"), "\(outcome.output)")
     #expect(outcome.errors.contains("despite --network-sets always"))
   }

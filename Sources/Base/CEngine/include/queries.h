@@ -22,6 +22,7 @@ ptrdiff_t ce_query_network(uint8_t transport, __attribute__((noescape)) const vo
 /// The calls with which a sealed network applies a predicate to the messages outside the state. The first is always
 /// `CE_FILTER_BEGIN`, and one of the last three ends the sequence. Those get the number of shown messages.
 typedef enum {
+  /// The answering function gets the lowest address in the stack frame of the caller.
   CE_FILTER_BEGIN,
   /// Gets the predicate's value for the previous message, and returns the address of the next one, or 0.
   CE_FILTER_NEXT,
@@ -39,6 +40,9 @@ typedef ptrdiff_t (*ce_filter_answer)(const void *context, ce_filter_call call, 
 void ce_answer_network_filters(const void *context, ce_filter_answer answer);
 
 ptrdiff_t ce_filter_network(ce_filter_call call, uint8_t transport, ptrdiff_t value) __attribute__((cold));
+
+/// The lowest address in the stack frame of the caller.
+ptrdiff_t ce_stack_position(void);
 
 /// Whether this thread has applied a predicate since `ce_answer_network_filters`.
 bool ce_has_filtered_network(void);

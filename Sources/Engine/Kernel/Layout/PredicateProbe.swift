@@ -1,21 +1,30 @@
 import DistCheckRuntime
+import DistCheckSystem
 
 /// Learns which of some messages satisfy a predicate that a specification has passed to a sealed network.
 ///
-/// The predicate gets all candidates twice, the second time backwards. That exposes one that remembers its calls.
+/// The predicate must not have side effects, and the probe tests that in two ways. The predicate gets all candidates
+/// twice, the second time backwards. And the stack frames of its callers, which hold the variables that it captures, must
+/// not change meanwhile.
 package struct PredicateProbe {
   /// The numbers of the messages. The caller adds them after `begin`.
   package let candidates: FlatList<UInt16> = FlatList()
+  /// An address on the stack, above the frames of the specification.
+  package var stackTop: Int = 0
+  package var callsTwice: Bool = true
   package private(set) var isConsistent: Bool = true
   private let verdicts: FlatList<Bool> = FlatList()
   /// The number of calls that the predicate has been given a message for, or nil if no predicate is running.
   private var calls: Int?
+  private var stackBottom: Int = 0
+  private let savedFrames: FlatList<UInt8> = FlatList()
 
   package init() {}
 
   package func deallocate() {
     candidates.deallocate()
     verdicts.deallocate()
+    savedFrames.deallocate()
   }
 
   package var isRunning: Bool { calls != nil }
@@ -26,7 +35,9 @@ package struct PredicateProbe {
     return candidates[min(calls - 1, 2 * candidates.count - calls)]
   }
 
-  package mutating func begin() {
+  /// - Parameter stackBottom: The value of `CE_FILTER_BEGIN`.
+  package mutating func begin(calledFrom stackBottom: Int) {
+    self.stackBottom = stackBottom
     candidates.removeAll()
     verdicts.removeAll()
     isConsistent = true
@@ -41,8 +52,21 @@ package struct PredicateProbe {
     } else if done > 0 {
       verdicts.append(isMatch)
     }
-    calls = done < 2 * candidates.count ? done + 1 : nil
+    if candidates.count > 0 && (done <= 1 || done == candidates.count) { watchFrames(isFirst: done == 0) }
+    calls = done < (callsTwice ? 2 : 1) * candidates.count ? done + 1 : nil
     return current
+  }
+
+  private mutating func watchFrames(isFirst: Bool) {
+    guard let frames = UnsafePointer<UInt8>(bitPattern: stackBottom), stackBottom < stackTop else {
+      return isConsistent = false
+    }
+    if isFirst {
+      savedFrames.removeAll()
+      savedFrames.append(frames, count: stackTop - stackBottom)
+    } else if memcmp(frames, savedFrames.base, savedFrames.count) != 0 {
+      isConsistent = false
+    }
   }
 
   /// An evaluation error has ended the predicate.

@@ -23,6 +23,8 @@ package struct NetworkSetStatistics: Equatable, Sendable {
   package var hasExactDepth: Bool = true
   /// If this is false, the counts of steps are lower bounds, because the search was stopped before it counted them.
   package var hasCountedSteps: Bool = true
+  /// What a stopped search has met without having found a path to it, such as `a deadlock`.
+  package var suspicion: String?
 
   package init(obstacle: Obstacle? = nil) { self.obstacle = obstacle }
 

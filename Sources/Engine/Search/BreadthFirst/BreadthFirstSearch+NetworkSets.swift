@@ -11,7 +11,6 @@ extension BreadthFirstSearch {
       reachedGoals: Set(system.properties.indices.filter { findings.properties[$0] != nil }))
 
     let hasEnded = supervisor.takeTurn(after: explicit) { sets in
-      for state in sets.takeReaders() { workers[0].sampler.offerReaders(in: state) }
       reportProgress { progress in
         progress.distinctStates = max(progress.distinctStates, Int(clamping: sets.knownStateCount ?? sets.stateCount))
         progress.depth = sets.depth ?? 0
@@ -43,6 +42,7 @@ extension BreadthFirstSearch {
     statistics.cores = sets.coreCount
     statistics.hasExactDepth = isFinished && sets.depth != nil
     statistics.hasCountedSteps = isFinished
+    statistics.suspicion = isFinished ? nil : sets.suspicion.map(description)
     result.facts.networkSets = statistics
 
     control.pointee.beginPhase()
@@ -64,6 +64,12 @@ extension BreadthFirstSearch {
 
     var found = supervisor.findings
     found.merge(findings)
+    // The tests on the sample do not know the depth of a state that only the sets have reached.
+    if var flaw = found.flaw?.0, flaw.namesState, let position = found.flaw?.at {
+      flaw.namesState = false
+      flaw.message += " (\(system.text(position.source.state)))"
+      found.flaw = (flaw, position)
+    }
     let report = FindingsReport(system: system, findings: found, wantedWitnesses: wantedWitnesses, control: control) {
       [system, control] positions in
       positions.map { position in
@@ -74,7 +80,6 @@ extension BreadthFirstSearch {
     }
     report.add(to: &result)
 
-    if !isFinished, let suspicion = sets.suspicion { result.remarks += remark(on: suspicion) }
     var stopping = explicit.stopping
     stopping.add(
       StoppingFacts(isRestricted: !sets.mayStopEverywhere, stall: sets.stall.map { .init(depth: $0, action: $1) }))
@@ -83,15 +88,12 @@ extension BreadthFirstSearch {
     return result
   }
 
-  private func remark(on suspicion: SetFinding.Kind) -> [(location: SourceLocation, text: String)] {
-    let subject: String =
-      switch suspicion {
-      case .deadlock: "a deadlock"
-      case .property(let index): "a violation of \(SpecificationPart.property(index).name(in: system))"
-      case .step(let part, isError: false): "a violation of \(part.name(in: system))"
-      case .error(let part), .step(let part, isError: true): "an evaluation error in \(part.name(in: system))"
-      }
-    let text = "the search has met \(subject), but was stopped before it had found a path to confirm that"
-    return system.actions.prefix(1).map { ($0.location, text) }
+  private func description(of finding: SetFinding.Kind) -> String {
+    switch finding {
+    case .deadlock: "a deadlock"
+    case .property(let index): "a violation of \(SpecificationPart.property(index).name(in: system))"
+    case .step(let part, isError: false): "a violation of \(part.name(in: system))"
+    case .error(let part), .step(let part, isError: true): "an evaluation error in \(part.name(in: system))"
+    }
   }
 }

@@ -17,7 +17,7 @@ final class NetworkSetSupervisor {
   }
 
   /// The share of its own work that the explicit search gives to the sets. It is larger the closer they are to paying.
-  private static var trialShares: ClosedRange<Double> { 1 / 64...1 / 8 }
+  private static var trialShares: ClosedRange<Double> { 1 / 64...1 / 12 }
   /// The sets keep their turn while they need less than this share of the explicit search's work for their states.
   private static var payingShare: Double { 1 / 2 }
   /// An explicit search needs at least this much memory for a state.
@@ -49,7 +49,8 @@ final class NetworkSetSupervisor {
   }
 
   private static var slowness: NetworkSetStatistics.Obstacle {
-    NetworkSetStatistics.Obstacle(reason: "their diagrams grow nearly as fast as the states")
+    NetworkSetStatistics.Obstacle(
+      reason: "they did not find states much faster; --network-sets always uses them anyway")
   }
 
   /// - Parameter pause: Is called regularly.

@@ -159,12 +159,6 @@ final class StepSampler: WorkerFeature {
     _ = ce_take_notable_read()
   }
 
-  /// The same for a state that the network sets have found. The worker must be idle.
-  func offerReaders(in words: [UInt64]) {
-    state(ofSource: 0).update(from: words, count: stateWords)
-    offerReaders(among: 0..<1)
-  }
-
   private func offerReads(of action: Int, inSource source: Int) {
     let state = state(ofSource: source)
     func offerIfRead(_ ordinal: Int, isAfterStep: Bool) {

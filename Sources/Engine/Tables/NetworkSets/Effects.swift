@@ -103,10 +103,16 @@ final class Effects {
     return sources(among: set, under: effect, into: tooLong)
   }
 
-  /// The lists of a set that a step leaves as they were. A step that removes a message and sends it again counts as a
-  /// change.
+  /// The lists of a set that a step leaves as they were.
   func unchanged(among set: Diagram, under effect: Effect, receiving message: UInt16?) -> Diagram {
-    guard effect.kept == message, effect.sent.allSatisfy(isInGrowingNetwork) else { return .empty }
+    guard effect.kept == message else { return .empty }
+    // An effect that only sends what it has removed leaves its own results as they are.
+    if !effect.sent.isEmpty && effect.sent.allSatisfy({ effect.removal.contains(UInt16($0)) }) {
+      let results = image(of: set, under: Effect(kept: nil, removal: effect.removal, sent: effect.sent))
+      return diagrams.subtracting(diagrams.subtracting(results, from: set), from: set)
+    }
+
+    guard effect.sent.allSatisfy(isInGrowingNetwork) else { return .empty }
     var set = effect.removal.isEmpty ? set : diagrams.counting(effect.removal, from: 0, to: 0, in: set)
     for sent in effect.sent where UInt16(sent) != message {
       set = diagrams.prepending(key(sent), to: diagrams.taking(key(sent), from: set))

@@ -45,13 +45,14 @@ final class NetworkQueries {
   private var hasList: Bool = false
   private let views: FlatList<View> = FlatList()
 
-  private var probe: PredicateProbe = PredicateProbe()
+  var probe: PredicateProbe = PredicateProbe()
   /// The messages on which a predicate has failed, and that are not in the list.
   private let excluded: FlatList<UInt16> = FlatList()
   /// The matching messages of each predicate of the run.
   private let matches: FlatList<UInt32> = FlatList()
-  /// The number of `matches` that have been used again, or nil if the run evaluates predicates.
-  private var replayed: Int?
+  /// Nil unless the run repeats another: then the number of `matches` that it has used, and of candidates for each call.
+  private var replay: (position: Int, callCount: Int)?
+  private(set) var mostCandidates: Int = 0
   private(set) var evaluationCount: Int = 0
 
   init(_ diagrams: Diagrams, _ filters: MessageFilters) {
@@ -88,14 +89,15 @@ final class NetworkQueries {
   func beginRun() {
     conditions.removeAll()
     matches.removeAll()
-    replayed = nil
+    replay = nil
+    mostCandidates = 0
     resetRun()
   }
 
-  /// Prepares to repeat the last run without calling its predicates on the candidates. If its result changes, they
-  /// have side effects.
-  func beginReplay() {
-    replayed = 0
+  /// Prepares to repeat the last run with the same filters, but with only some calls of each predicate. If its result
+  /// changes, they have side effects.
+  func beginReplay(callingPredicates callCount: Int) {
+    replay = (0, callCount)
     resetRun()
   }
 
@@ -180,7 +182,7 @@ final class NetworkQueries {
   }
 
   private func require(_ condition: Condition) {
-    if replayed == nil && !conditions.elements.contains(condition) { conditions.append(condition) }
+    if replay == nil && !conditions.elements.contains(condition) { conditions.append(condition) }
   }
 
   private func refuse(_ reason: Refusal) -> Never {
@@ -193,7 +195,7 @@ final class NetworkQueries {
   /// Serves a call of `ce_filter_network`.
   func filter(_ call: ce_filter_call, _ transport: UInt8, _ value: Int) -> Int {
     switch call {
-    case CE_FILTER_BEGIN: beginPredicate(on: view(sealedAs: transport))
+    case CE_FILTER_BEGIN: beginPredicate(on: view(sealedAs: transport), caller: value)
     case CE_FILTER_NEXT:
       evaluationCount &+= 1
       return Int(bitPattern: probe.next(afterMatch: value != 0).map(messages.bytes))
@@ -207,10 +209,11 @@ final class NetworkQueries {
     return 0
   }
 
-  private func beginPredicate(on view: View) {
+  private func beginPredicate(on view: View, caller: Int) {
     if probe.isRunning { refuse(.nesting) }
-    probe.begin()
-    guard replayed == nil else { return }
+    probe.begin(calledFrom: caller)
+    let limit = replay?.callCount ?? .max
+    guard limit > 0 else { return }
 
     var possible = filters[filters.takeUnlisted(in: view.network)]
     if usesFewCandidates {
@@ -221,18 +224,20 @@ final class NetworkQueries {
     let hidden = filters[view.hidden]
     for message in 0..<UInt16(messages.count)
     where possible.contains(message) && messages.facts[Int(message)].network == view.network
-      && !hidden.contains(message) && !excluded.elements.contains(message)
+      && !hidden.contains(message) && !excluded.elements.contains(message) && probe.candidates.count < limit
     {
       probe.candidates.append(message)
     }
+    mostCandidates = max(mostCandidates, probe.candidates.count)
+    probe.callsTwice = replay == nil
   }
 
   /// Returns the filter of the matching messages.
   private func endPredicate(on view: View) -> UInt32 {
     if !probe.isConsistent { refuse(.sideEffect) }
-    if let index = replayed {
+    if let index = replay?.position {
       guard index < matches.count else { refuse(.sideEffect) }
-      replayed = index + 1
+      replay?.position += 1
       return matches[index]
     }
 

@@ -152,9 +152,6 @@ package final class NetworkSetSearch {
   /// The part of the specification that was still being evaluated when the search was stopped.
   package var unfinished: SpecificationPart? { model.learner.unfinished }
 
-  /// Takes the states in which the clock or a random number has been read.
-  package func takeReaders() -> [[UInt64]] { exchange(&model.learner.readers, with: []) }
-
   // MARK: Results
 
   package var findings: [SetFinding] { pass.judge.findings }

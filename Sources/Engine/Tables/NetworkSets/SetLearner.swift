@@ -54,8 +54,6 @@ final class SetLearner {
   private(set) var obstacle: NetworkSetStatistics.Obstacle?
   /// The part that was being evaluated when the search was stopped, if any.
   private(set) var unfinished: SpecificationPart?
-  /// The states in which the clock or a random number has been read.
-  var readers: [[UInt64]] = []
 
   let system: TransitionSystem
   let sample: StepSample
@@ -69,6 +67,7 @@ final class SetLearner {
   private let listWords: UnsafeMutablePointer<UInt64>
   private let picked: FlatList<UInt16> = FlatList()
   private let maxCandidates: Int
+  private var predicateRunCount: Int = 0
   private var loaded: (core: Int, message: UInt16?) = (-1, nil)
 
   init(
@@ -107,11 +106,18 @@ final class SetLearner {
   func learn(_ job: SealedRunner.Job, _ situation: Situation) -> Bool {
     guard !diagrams.isAborted else { return false }
     load(situation)
+    _ = ce_take_ambient_read()
     var outcome: SealedRunner.Outcome
     repeat {
       queries.beginRun()
       outcome = run(job)
     } while outcome == .failed && !runner.wasAbandoned && excludesFailedCandidate()
+
+    // The test for hidden inputs needs the single states in which that happens.
+    guard !ce_take_ambient_read() else {
+      giveUp(because: part(of: job), "reads the clock or a random number")
+      return false
+    }
 
     result.removeAll()
     switch outcome {
@@ -122,7 +128,7 @@ final class SetLearner {
       result.append(Status.isError.rawValue)
       return confirmsError(job, situation)
     case .needsWholeState:
-      let reason = queries.refusal?.rawValue ?? "reads or replaces a network as a whole"
+      let reason = queries.refusal?.rawValue ?? "loops over a network, or uses it as a whole"
       let part = parts.lastPart.pointee
       queries.beginRun()
       giveUp(because: part, reason, frames: runner.frames(of: job))
@@ -174,20 +180,29 @@ final class SetLearner {
   }
 
   /// The search relies on this fact: calling a predicate on messages that are not in flight changes nothing.
+  ///
+  /// `PredicateProbe` notices a change to a variable on the stack. A change on the heap has to show in the result.
   private func isFreeOfSideEffects(_ job: SealedRunner.Job) -> Bool {
-    queries.beginReplay()
-    let outcome = run(job)
-    var count = 0
-    var isSame = outcome == .done || outcome == .violation
-    if isSame {
-      forEachWord(of: outcome, job) { word in
-        isSame = isSame && count < result.count && result[count] == word
-        count += 1
-      }
-    }
-    if isSame && count == result.count { return true }
+    predicateRunCount += 1
+    let isThorough = predicateRunCount <= 64 || predicateRunCount % 256 == 0
+    let callCounts = 0..<(isThorough ? 1 + min(32, queries.mostCandidates) : 1)
+    if callCounts.allSatisfy({ hasSameResult(job, callingPredicates: $0) }) { return true }
     giveUp(because: part(of: job), NetworkQueries.Refusal.sideEffect.rawValue)
     return false
+  }
+
+  private func hasSameResult(_ job: SealedRunner.Job, callingPredicates callCount: Int) -> Bool {
+    queries.beginReplay(callingPredicates: callCount)
+    let outcome = run(job)
+    guard outcome == .done || outcome == .violation else { return false }
+
+    var count = 0
+    var isSame = true
+    forEachWord(of: outcome, job) { word in
+      isSame = isSame && count < result.count && result[count] == word
+      count += 1
+    }
+    return isSame && count == result.count
   }
 
   /// Real code stops at the first message that decides a predicate, so it may never reach the one that has failed.
@@ -276,11 +291,5 @@ final class SetLearner {
     }
     _ = sample.endLevel()
     offerCount += 1
-  }
-
-  /// Keeps a state for the test for hidden inputs, if the code has read the clock or a random number.
-  @inline(__always)
-  func noteReads(_ situation: Situation) {
-    if ce_take_notable_read() && !diagrams.isAborted { readers.append(state(situation)) }
   }
 }

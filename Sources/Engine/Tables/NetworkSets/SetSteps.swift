@@ -157,7 +157,6 @@ final class SetSteps {
       } else {
         take(move, message, others, isUnconditional: true, body)
       }
-      learner.noteReads(Situation(core: core, message: message, others: others))
     }
   }
 
@@ -275,7 +274,6 @@ final class SetSteps {
         learnEachInstance(of: index, situation)
       }
     }
-    learner.noteReads(situation)
   }
 
   /// An action that only loses messages treats all of them alike.

@@ -176,6 +176,7 @@ final class SealedRunner {
       Unmanaged<SealedRunner>.fromOpaque(context!)._withUnsafeGuaranteedRef { $0.answer(transport, message, shown) }
     }
     if let queries {
+      queries.probe.stackTop = ce_stack_position()
       ce_answer_network_filters(Unmanaged.passUnretained(queries).toOpaque()) { context, call, transport, value in
         Unmanaged<NetworkQueries>.fromOpaque(context!)._withUnsafeGuaranteedRef { $0.filter(call, transport, value) }
       }

@@ -27,17 +27,14 @@ extension CheckTask {
       checker.mayFinishWithNetworkSets
     else { return }
     if reason != .memory { SideBudget.current.allow(.seconds(reason == .interrupt ? 1 : 3)) }
-    // Symmetry can hide this many states behind each stored one.
-    let covered = Double(result.distinctStates) * (checker.system.symmetry?.permutationCount ?? 1)
-    guard let trial = checker.tryNetworkSets(within: .seconds(5)), trial.isFinished || Double(trial.states) > covered
-    else { return }
+    guard let trial = checker.tryNetworkSets(within: .seconds(5)) else { return }
 
     let changes = [trial.checksSafetyOnly ? "with --safety" : nil, trial.dropsSymmetry ? "without symmetry" : nil]
     let time = formatted(seconds: trial.time / .seconds(1))
     let outcome =
       trial.isFinished
       ? "would finish: a trial took \(time) for \(counted(trial.states, "state"))"
-      : "may finish: a trial of \(time) found \(counted(trial.states, "state")), but not all"
+      : "may finish: a trial of \(time) was too short to tell, and found \(counted(trial.states, "state"))"
     result.facts.size?.advice.insert(
       "\(changes.compactMap(\.self).joined(separator: " and ")), the search can use network sets, and \(outcome)", at: 0
     )

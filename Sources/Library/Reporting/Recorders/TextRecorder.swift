@@ -257,7 +257,7 @@ public final class TextRecorder: Recorder {
     if let row = sweep?.rows.count { sweep?.quantities[row] = report.quantities.filter { $0.verdict != .leftOut } }
     sweep?.rows.append(
       context.values.map(\.value) + [
-        verdict, report.distinctText, report.generatedText, report.depthText,
+        verdict, report.distinctText, report.generatedText ?? "–", report.depthText,
         formatted(seconds: report.seconds), formatted(bytes: report.peakMemory),
       ])
   }
