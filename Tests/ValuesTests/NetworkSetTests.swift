@@ -301,6 +301,40 @@ import Testing
     #expect(result.remarks.count { $0.text.contains("hidden deadlock") } == 1)
   }
 
+  /// Sends two notes in one step, which may leave the state constraint or the core unchanged.
+  private struct Pairs: Specification {
+    struct Note: NetworkMessage { var number: Int }
+    struct State {
+      var round = 0
+      var network = Network<4, Note>(.unordered.losing)
+    }
+
+    var advances = true
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Send", for: 0..<2) { s, kind in
+        if advances { s.round += 1 }
+        for number in 0..<2 { s.network.send(Note(number: number + 2 * kind)) }
+      }
+      Action("Lose", losing: \.network)
+    }
+    func constraint(_ s: State) -> Bool { s.round < 1 }
+    var properties: Properties<State> { Sometimes("one is lost") { s in s.network.count == 1 } }
+    static var models: Models { [] }
+  }
+
+  @Test func nothingIsLostOutsideTheConstraint() throws {
+    let result = check(try Pairs().lowered()) { _ in }
+    #expect(result.facts.networkSets?.isUsed == true && result.violated.map(\.name) == ["one is lost"])
+  }
+
+  @Test func aStepThatStaysInItsCoreCanOverflow() throws {
+    let result = check(try Pairs(advances: false).lowered()) { _ in }
+    #expect(result.facts.networkSets?.isUsed == true && result.fault?.fault.isForLackOfRoom == true)
+    #expect(result.fault?.trace?.steps.count == 4)
+  }
+
   @Test func otherUsesOfANetworkKeepTheSearchExplicit() throws {
     let reasons: [Misuse.Kind: String] = [
       .loop: "as a whole", .replacing: "as a whole", .counter: "side effect", .maximum: "side effect",

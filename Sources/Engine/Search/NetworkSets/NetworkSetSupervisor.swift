@@ -26,8 +26,8 @@ final class NetworkSetSupervisor {
   /// Nil before the first turn, and after the sets have been given up.
   private(set) var search: NetworkSetSearch?
   private var obstacle: NetworkSetStatistics.Obstacle?
-  let setup: SearchSetup
-  let control: UnsafeMutablePointer<SearchControl>
+  private let setup: SearchSetup
+  private let control: UnsafeMutablePointer<SearchControl>
   private let needsPaths: Bool
   private lazy var suitsStepCache: Bool = setup.system.suitsStepCache
   private let options: NetworkSetOptions
@@ -75,7 +75,7 @@ final class NetworkSetSupervisor {
       false
     }
     pause(search)
-    return endsSearch(search)
+    return endsSearch(search, after: explicit)
   }
 
   private func begin(_ explicit: ExplicitSearch) -> NetworkSetSearch? {
@@ -106,9 +106,12 @@ final class NetworkSetSupervisor {
     return search.isNearlyDone || work < allowance + Self.payingShare * savedWork
   }
 
-  private func endsSearch(_ search: NetworkSetSearch) -> Bool {
+  private func endsSearch(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
     switch search.status {
-    case .running where control.pointee.isStopped, .stopped: return true
+    case .running where control.pointee.isStopped, .stopped:
+      let states = search.knownStateCount ?? search.stateCount
+      if states > explicit.counters.storedStates || search.suspicion != nil || search.unfinished != nil { return true }
+      giveUp(Self.slowness)
     case .running:
       if search.byteCount > setup.bounds.memory / 8 { giveUp(Self.slowness) }
     case .finished:
@@ -126,7 +129,7 @@ final class NetworkSetSupervisor {
       giveUp(NetworkSetStatistics.Obstacle(reason: "they need more memory than single states"))
     case .givenUp(let obstacle): giveUp(obstacle)
     }
-    return control.pointee.isStopped && self.search != nil
+    return false
   }
 
   private func giveUp(_ obstacle: NetworkSetStatistics.Obstacle) {

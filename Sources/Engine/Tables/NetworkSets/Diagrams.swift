@@ -161,7 +161,10 @@ final class Diagrams {
   @inline(never)
   private func growTables() {
     // Longer chains only slow the search down.
-    if byteCount + buckets.byteCount + memos.byteCount <= maxBytes { rebuildTables(size: 2 * buckets.count) }
+    guard byteCount + buckets.byteCount + memos.byteCount <= maxBytes,
+      2 * buckets.count <= min(buckets.capacity, 2 * memos.capacity)
+    else { return }
+    rebuildTables(size: 2 * buckets.count)
   }
 
   private func rebuildTables(size: Int) {

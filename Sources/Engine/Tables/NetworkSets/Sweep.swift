@@ -88,7 +88,10 @@ final class Sweep: SetPass {
     let set = unexplored(in: core, besides: sets[core].explored)
     sets[core].explored = sets[core].reached
     model.steps.forEachStep(from: core, lossy != 0 ? sets[core].reached : set, where: isWanted) { step in
-      if case .leads(core, let effect) = step.result { _ = take(step, effect, from: core, to: core) }
+      guard case .leads(let target, let effect) = step.result else {
+        return judge.noteFinding(of: step, in: core, depth: 0)
+      }
+      if target == core { _ = take(step, effect, from: core, to: core) }
     }
   }
 
@@ -99,7 +102,7 @@ final class Sweep: SetPass {
     let lossy = cores[target].lossyNetworks
     let staysClosed =
       step.isUnconditional && lossy & ~cores[core].lossyNetworks == 0
-      && model.plainStatus(of: CompiledParts.constraint, in: target) != nil
+      && model.plainStatus(of: CompiledParts.constraint, in: target) == .holds
     let image = model.effects.image(of: step.others, under: effect, losingIn: staysClosed ? lossy : 0)
     return add(image, to: target, isClosed: staysClosed)
   }
