@@ -68,7 +68,7 @@ final class SetLearner {
   private let picked: FlatList<UInt16> = FlatList()
   private let maxCandidates: Int
   private var predicateRunCount: Int = 0
-  private var loaded: (core: Int, message: UInt16?) = (-1, nil)
+  private var loaded: Situation = Situation(core: -1, message: nil, others: .empty)
 
   init(
     _ system: TransitionSystem, _ parts: CompiledParts, _ coder: ContentCoder, _ diagrams: Diagrams,
@@ -149,7 +149,7 @@ final class SetLearner {
     queries.begin(situation)
     guard loaded.core != situation.core || loaded.message != situation.message else { return }
     runner.begin(core: situation.core, receiving: situation.message)
-    loaded = (situation.core, situation.message)
+    loaded = situation
   }
 
   private func run(_ job: SealedRunner.Job) -> SealedRunner.Outcome {
