@@ -53,6 +53,8 @@ final class NetworkQueries {
   /// Nil unless the run repeats another: then the number of `matches` that it has used, and of candidates for each call.
   private var replay: (position: Int, callCount: Int)?
   private(set) var mostCandidates: Int = 0
+  /// The number of messages before the run. A predicate could fail on a message that the run itself has sent.
+  private var knownMessages: Int = 0
   private(set) var evaluationCount: Int = 0
 
   init(_ diagrams: Diagrams, _ filters: MessageFilters) {
@@ -91,6 +93,7 @@ final class NetworkQueries {
     matches.removeAll()
     replay = nil
     mostCandidates = 0
+    knownMessages = messages.count
     resetRun()
   }
 
@@ -222,7 +225,7 @@ final class NetworkQueries {
       possible = filters[filters.takeListed()]
     }
     let hidden = filters[view.hidden]
-    for message in 0..<UInt16(messages.count)
+    for message in 0..<UInt16(knownMessages)
     where possible.contains(message) && messages.facts[Int(message)].network == view.network
       && !hidden.contains(message) && !excluded.elements.contains(message) && probe.candidates.count < limit
     {
