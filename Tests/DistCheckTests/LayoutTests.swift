@@ -58,7 +58,8 @@ import Testing
   @Test func limits() {
     #expect(
       refusal(of: Limits<ID<Node, 65>>(part: ID(uncheckedOrdinal: 0)))
-        == "State.part: an ID type must have 1 to 64 identities, not 65")
+        == "State.part: an ID type must have 1 to 64 identities, not 65; "
+        + "for request ids and other values of which there are many, use String or Int")
     #expect(
       refusal(of: Limits<Bounded<0, 65_536>>(part: Bounded(uncheckedOrdinal: 0)))
         == "State.part: 0...65536 has more than 65,536 values")

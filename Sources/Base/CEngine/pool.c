@@ -1,12 +1,12 @@
-// Interns runs of bytes. `lists.c` interns collections entry by entry.
+// Interns runs of bytes. `lists.c` interns collections entry by entry, and `pieces.c` splits long values.
 #include <stdlib.h>
 #include <string.h>
 
 #include "records.h"
 
-// A piece has up to PIECE_BYTES bytes of a long value, or the places of other pieces.
+// The tags that give pieces their numbers.
 #define PIECE_TAG UINT64_MAX
-enum { PIECE_BYTES = 256, FANOUT = 32 };
+#define BRANCH_TAG (UINT64_MAX - 1)
 
 static const ce_content empty = {0};
 
@@ -33,59 +33,7 @@ const ce_content *ce_find_content(const ce_pool *pool, uint64_t number) {
 }
 
 static uint8_t short_tag(uint64_t tag) {
-  return tag == PIECE_TAG ? CE_PIECE_TAG : tag < CE_PIECE_TAG ? (uint8_t)tag : CE_LONG_TAG;
-}
-
-static ce_place intern(ce_pool *pool, uint64_t tag, const void *bytes, size_t size);
-
-// MARK: Long values
-
-// The number of bytes below each child of the piece that stands for `size` bytes. The last child may have fewer.
-static size_t span_of_children(size_t size) {
-  size_t span = PIECE_BYTES;
-  while (span * FANOUT < size) span *= FANOUT;
-  return span;
-}
-
-static size_t smaller(size_t left, size_t right) { return left < right ? left : right; }
-
-static const ce_content *child(const ce_pool *pool, const ce_content *piece, size_t index) {
-  return ce_record(pool, ce_entries(piece)[index]);
-}
-
-static ce_place intern_tree(ce_pool *pool, const uint8_t *bytes, size_t size) {
-  if (size <= PIECE_BYTES) return intern(pool, PIECE_TAG, bytes, size);
-
-  ce_place children[FANOUT];
-  size_t span = span_of_children(size);
-  size_t count = 0;
-  for (size_t start = 0; start < size; start += span) {
-    children[count] = intern_tree(pool, bytes + start, smaller(span, size - start));
-    if (children[count++] == 0) return 0;
-  }
-  return intern(pool, PIECE_TAG, children, count * sizeof *children);
-}
-
-static bool tree_equals(const ce_pool *pool, const ce_content *piece, const uint8_t *bytes, size_t size) {
-  if (size <= PIECE_BYTES) return memcmp(piece + 1, bytes, size) == 0;
-
-  size_t span = span_of_children(size);
-  for (size_t start = 0; start < size; start += span) {
-    if (!tree_equals(pool, child(pool, piece, start / span), bytes + start, smaller(span, size - start))) return false;
-  }
-  return true;
-}
-
-static void copy_tree(const ce_content *piece, uint8_t *target, size_t size) {
-  if (size <= PIECE_BYTES) {
-    memcpy(target, piece + 1, size);
-    return;
-  }
-
-  size_t span = span_of_children(size);
-  for (size_t start = 0; start < size; start += span) {
-    copy_tree(child(&ce_pool_of_process, piece, start / span), target + start, smaller(span, size - start));
-  }
+  return tag >= BRANCH_TAG ? CE_PIECE_TAG : tag < CE_PIECE_TAG ? (uint8_t)tag : CE_LONG_TAG;
 }
 
 // MARK: Values in any form
@@ -93,18 +41,18 @@ static void copy_tree(const ce_content *piece, uint8_t *target, size_t size) {
 bool ce_has_bytes(const ce_pool *pool, const ce_content *content, const void *bytes, size_t size) {
   if (content->size != size) return false;
   if (content->form == CE_WHOLE) return size == 0 || memcmp(content + 1, bytes, size) == 0;
-  if (content->form == CE_LONG) return tree_equals(pool, child(pool, content, 0), bytes, size);
+  if (content->form == CE_LONG) return ce_tree_equals(pool, ce_child(pool, content, 0), bytes) != NULL;
 
   for (size_t index = 0; index * content->stride < size; index++) {
     const uint8_t *element = (const uint8_t *)bytes + index * content->stride;
-    if (memcmp(child(pool, content, index) + 1, element, content->stride) != 0) return false;
+    if (memcmp(ce_child(pool, content, index) + 1, element, content->stride) != 0) return false;
   }
   return true;
 }
 
 void ce_copy_content(const ce_content *content, void *target) {
   if (content->form == CE_WHOLE) memcpy(target, content + 1, content->size);
-  if (content->form == CE_LONG) copy_tree(child(&ce_pool_of_process, content, 0), target, content->size);
+  if (content->form == CE_LONG) ce_copy_tree(ce_child(&ce_pool_of_process, content, 0), target);
   for (size_t index = 0; content->form == CE_LISTED && index * content->stride < content->size; index++) {
     memcpy((uint8_t *)target + index * content->stride, ce_entry_bytes(ce_entries(content)[index]), content->stride);
   }
@@ -114,12 +62,13 @@ static ce_place intern(ce_pool *pool, uint64_t tag, const void *bytes, size_t si
   if (size > UINT32_MAX) return 0;
   ce_content header = {.number = ce_hash_bytes(tag, bytes, (ptrdiff_t)size) & pool->numberMask,
                        .size = (uint32_t)size,
+                       .stride = tag == BRANCH_TAG ? sizeof(ce_place) : 0,
                        .form = size > CE_LONG_BYTES ? CE_LONG : CE_WHOLE,
                        .shortTag = short_tag(tag)};
 
   ce_place place = ce_find_record(pool, header.number);
   if (place == 0 && header.form == CE_LONG) {
-    ce_place root = intern_tree(pool, bytes, size);
+    ce_place root = ce_intern_tree(pool, bytes, size);
     if (root != 0) place = ce_add_record(pool, header, tag, &root);
   } else if (place == 0) {
     place = ce_add_record(pool, header, tag, bytes);
@@ -128,6 +77,7 @@ static ce_place intern(ce_pool *pool, uint64_t tag, const void *bytes, size_t si
 
   const ce_content *found = ce_record(pool, place);
   bool hasTag = found->shortTag == header.shortTag && (found->shortTag != CE_LONG_TAG || ce_long_tag(found) == tag);
+  if (ce_is_branch(found) != ce_is_branch(&header)) return 0;
   return hasTag && ce_has_bytes(pool, found, bytes, size) ? place : 0;
 }
 
@@ -187,6 +137,14 @@ const ce_content *ce_intern(ce_pool *pool, uint64_t tag, const void *bytes, ptrd
 }
 
 ce_place ce_intern_entry(const void *bytes, ptrdiff_t size) { return intern_recent(PIECE_TAG, bytes, (size_t)size); }
+
+ce_place ce_intern_leaf(ce_pool *pool, const void *bytes, size_t size) {
+  return pool == &ce_pool_of_process ? intern_recent(PIECE_TAG, bytes, size) : intern(pool, PIECE_TAG, bytes, size);
+}
+
+ce_place ce_intern_branch(ce_pool *pool, const ce_place *children, size_t count) {
+  return intern(pool, BRANCH_TAG, children, count * sizeof *children);
+}
 
 // MARK: Lasting copies
 

@@ -100,7 +100,7 @@ static bool grow(ce_pool *pool) {
 
 // MARK: Records
 
-static size_t stored_size(const ce_content *header) {
+size_t ce_stored_size(const ce_content *header) {
   switch (header->form) {
   case CE_LISTED: return header->size / header->stride * sizeof(ce_place);
   case CE_LONG: return sizeof(ce_place);
@@ -109,7 +109,7 @@ static size_t stored_size(const ce_content *header) {
 }
 
 // The words before a long tag, which comes last.
-static uint64_t untagged_words(const ce_content *header) { return HEADER_WORDS + (stored_size(header) + 7) / 8; }
+static uint64_t untagged_words(const ce_content *header) { return HEADER_WORDS + (ce_stored_size(header) + 7) / 8; }
 
 static uint64_t words(const ce_content *header) { return untagged_words(header) + (header->shortTag == CE_LONG_TAG); }
 
@@ -151,7 +151,7 @@ static ce_place add(ce_pool *pool, ce_content header, uint64_t tag, const void *
 
   ce_content *added = (ce_content *)(uintptr_t)ce_record(pool, (ce_place)place);
   *added = header;
-  if (header.size > 0) memcpy(added + 1, stored, stored_size(&header));
+  if (header.size > 0) memcpy(added + 1, stored, ce_stored_size(&header));
   if (header.shortTag == CE_LONG_TAG) ((uint64_t *)added)[length - 1] = tag;
 
   put(pool->table, header.number << 32 | place);

@@ -54,5 +54,33 @@ ce_place ce_add_record(ce_pool *pool, ce_content header, uint64_t tag, const voi
 // Whether a record holds exactly these bytes.
 bool ce_has_bytes(const ce_pool *pool, const ce_content *content, const void *bytes, size_t size);
 
+// Frees all records that were added after a mark.
+void ce_release_pool(ce_pool *pool, ce_pool_mark mark);
+
 // The calling thread's draft with this number, or NULL.
 const ce_content *ce_find_draft(uint64_t number);
+
+// The number of bytes after a record's header.
+size_t ce_stored_size(const ce_content *header);
+
+// MARK: Long values
+
+// A leaf holds bytes of a long value, and a branch holds the places of other pieces.
+static inline bool ce_is_branch(const ce_content *record) {
+  return record->shortTag == CE_PIECE_TAG && record->stride != 0;
+}
+
+static inline const ce_content *ce_child(const ce_pool *pool, const ce_content *record, size_t index) {
+  return ce_record(pool, ce_entries(record)[index]);
+}
+
+// These three return 0 in the cases in which `ce_intern` returns NULL.
+ce_place ce_intern_leaf(ce_pool *pool, const void *bytes, size_t size);
+ce_place ce_intern_branch(ce_pool *pool, const ce_place *children, size_t count);
+ce_place ce_intern_tree(ce_pool *pool, const uint8_t *bytes, size_t size);
+
+// Returns the address after the tree's bytes, or NULL if they differ. There must be at least as many as the tree has.
+const uint8_t *ce_tree_equals(const ce_pool *pool, const ce_content *piece, const uint8_t *bytes);
+
+// Copies a tree of the shared pool, and returns the address after its bytes.
+uint8_t *ce_copy_tree(const ce_content *piece, uint8_t *target);

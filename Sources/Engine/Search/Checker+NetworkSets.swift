@@ -31,7 +31,7 @@ extension Checker {
     options.exactDepthLimit = 0
 
     let start = ContinuousClock.now
-    return SideBudget.current.run(.size, atMost: time) { limit in
+    return SideBudget.current.run(.size, atMost: time, fraction: 0.75) { limit in
       let made = try? NetworkSetSearch(
         searched, options, bounds.extent, limit.control, maxBytes: bounds.memory, reachedGoals: [], needsPaths: false)
       guard let search = made else { return nil }

@@ -70,8 +70,13 @@ public struct Simulation {
 
     func runRound() {
       pool.run(runBatches)
-      while sweeper?.isDue == true && !clock.isOver {
-        sweeper?.sweep(pool)
+      while let usage = sweeper?.usage, sweeper?.isDue == true, !clock.isOver {
+        // Walks pass only paths and hashes on to each other, so they need no value any longer.
+        pool.run { _ in
+          usage.forgetDecodedValues()
+          usage.collect()
+        }
+        sweeper?.sweep()
         pool.run(runBatches)
       }
     }

@@ -213,6 +213,9 @@ public struct Request: ReflectedCodable, Sendable {
     package var spools: [String: String] = [:]
     /// Whether to treat each file as a separate log, even if the file names suggest log rotation.
     package var separatesFiles = false
+    /// The patterns of single files, by the files' names. An empty pattern means that the file needs none.
+    package var patterns: [String: String] = [:]
+    package var readsSpanEvents: Bool = false
 
     public init(
       paths: [String], names: [String], configurations: [String], pattern: String? = nil, firstLine: String? = nil

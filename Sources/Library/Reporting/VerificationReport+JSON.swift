@@ -61,7 +61,7 @@ extension VerificationReport.Candidate {
     .object([
       "step": .string(step), "line": JSON(line), "reason": .string(reason),
       "field": JSON(field), "log": JSON(logged), "spec": JSON(specified), "states": .integer(states),
-      "condition": JSON(condition), "values": values.json,
+      "condition": JSON(condition), "values": values.json, "details": details.json,
     ])
   }
 }

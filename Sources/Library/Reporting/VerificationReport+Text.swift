@@ -53,7 +53,7 @@ extension VerificationReport {
     case "unchecked" where trace != nil: "the log leads to a failure, but a gap in the log may be the cause"
     case "unchecked" where files.allSatisfy({ $0.checked == 0 }): "the log is cut off before its first event"
     case _ where rejection != nil:
-      "no event order tried so far explains \(rejection!.place.text(withFile: true)), but not all orders were tried"
+      (stopReason == "time" ? "out of time; " : "") + "no event order tried so far explains \(rejection!.place.text(withFile: true)), but not all orders were tried"
     case "states":
       "more than \(grouped(limit ?? mostStates)) states fit the next line; \(progress); see --max-states"
     case "memory": "out of memory; \(progress); see --memory"
@@ -132,6 +132,7 @@ extension VerificationReport.Rejection {
     for candidate in candidates.prefix(8) {
       let some = candidate.states < states ? style.dim(" [in \(grouped(candidate.states)) of them]") : ""
       lines.append("    " + candidate.text(style, in: specification) + some)
+      lines += candidate.details.dropFirst().map { "      " + $0 }
       if let condition = candidate.condition {
         let values =
           candidate.values.isEmpty ? "" : " with " + candidate.values.prefix(6).map(cut).joined(separator: ", ")
@@ -185,7 +186,7 @@ extension VerificationReport.Candidate {
     let location = specification.isEmpty ? "" : line.map { style.dim(" (\(companion ?? specification):\($0))") } ?? ""
     return switch reason {
     case "field": "\(name): \(field ?? ""): log \(logged ?? ""), spec \(specified ?? "")"
-    case "no instance": "\(name): there is no value for its parameter\(location)"
+    case "no instance": "\(name): \(details.first ?? "there is no value for its parameter")\(location)"
     case "fails": "\(name): fails: \(specified ?? "")\(location)"
     default: "\(name): not enabled\(location)"
     }

@@ -184,6 +184,8 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     /// that the condition read.
     public var condition: String?
     public var values: [String] = []
+    /// If the step has no instance, sentences that say which of its arguments is to blame.
+    public var details: [String] = []
     package var instance: Instance?
     package var fileName: String?
     /// The path of the file that declares the action, unless it is the specification's main file. The command fills
@@ -268,6 +270,7 @@ extension VerificationReport.Rejection {
         result.specified = specified
       }
       result.states = candidate.states
+      result.details = candidate.details
       result.fileName = candidate.location?.file.split(separator: "/").last.map(String.init)
       return result
     }

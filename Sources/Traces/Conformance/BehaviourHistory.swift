@@ -54,6 +54,9 @@ final class BehaviourHistory {
     edges.append((child, parent))
   }
 
+  /// Whether any remaining step belongs to a behaviour that is known from its initial state on.
+  var hasBeginning: Bool { nodes.contains { $0.action < 0 } }
+
   var isFull: Bool { nodes.count >= limit }
 
   /// Removes the nodes that do not lead to a state in `sets`, and renumbers the remaining nodes.

@@ -60,6 +60,7 @@ extension LogTracker {
       guard !observation.alternatives[index][0].arguments.isEmpty else { continue }
       var relaxed = observation
       relaxed.alternatives[index][0].arguments = []
+      relaxed.alternatives[index][0].isGuess = true
       guard fits(current, relaxed) else { continue }
       let step = firstText(fitting: relaxed) { [matcher, shown] before, _ in
         matcher.trail.first.map { shown.title(of: $0, in: before) }
@@ -80,6 +81,7 @@ extension LogTracker {
         let state = current.state(index)
         var successors: [(Path.Choice, [UInt64])] = []
         ignoringTraps { [self] in
+          guard !matcher.isWide(number, in: state) else { return }
           let scan = SuccessorScan(system)
           defer { scan.deallocate() }
           scan.forEachSuccessor(of: state, action: number) { choice, successor in

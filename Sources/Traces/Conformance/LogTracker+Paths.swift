@@ -52,6 +52,9 @@ extension LogTracker {
     return found
   }
 
+  /// Whether the behaviour that leads to the first state can be replayed in another process, without the log.
+  package var isReplayable: Bool { !steps(to: 0).contains { $0.action >= 0 && system.isLogged($0.choice) } }
+
   /// The log line of each step that led to the state at `index`. The entry is nil for the initial state and for
   /// unlogged steps.
   package func lines(to index: Int) -> [Int?] {

@@ -50,6 +50,10 @@ public final class LogTracker {
   public private(set) var shown: TransitionSystem
   /// Recomputes `shown` with the names that the log has used so far. The tracker calls this before it builds a report.
   public var naming: (() -> TransitionSystem)?
+  /// Turns the bytes that identify an argument into its value, with the log's names for identities.
+  package var describeArgument: (([UInt8], Any.Type) -> Value?)?
+  /// Whether the log's mapping can declare `openParameters`, so that a rejection may suggest it.
+  package var canOpenParameters: Bool = false
   /// Called with each step that matches a line, and with the state before that step.
   @exclusivity(unchecked) package var onStep: ((UnsafePointer<UInt64>, Path.Choice) -> Void)?
   package let options: Options
@@ -97,6 +101,10 @@ public final class LogTracker {
   /// the property.
   public private(set) var firstBroken: (property: Int, line: Int)?
   public let coverage: LogCoverage
+  /// Frees the pooled values of the states that no longer fit. It is nil unless the tracker has the pool to itself.
+  @exclusivity(unchecked) package var sweeper: PoolSweeper?
+  /// The lines that the caller has read, and may still pass to the tracker.
+  package var pendingLines: () -> [Observation] = { [] }
 
   /// An evaluation error, and the part of the specification in which it occurred.
   package typealias Fault = (EvaluationError, String)
@@ -158,6 +166,12 @@ public final class LogTracker {
   /// Returns the distinct steps that are enabled in any of the first `states` states, up to a limit. An action that
   /// fails contributes no steps.
   public func enabledSteps(limit: Int, ofFirst states: Int = .max) -> [(action: String, arguments: [Value])] {
+    enabledSteps(limit: limit, ofFirst: states, abridgesWideActions: false)
+  }
+
+  /// - Parameter abridgesWideActions: Whether an action with very many instances gets one entry, without arguments.
+  func enabledSteps(limit: Int, ofFirst states: Int, abridgesWideActions: Bool) -> [(action: String, arguments: [Value])]
+  {
     refreshShown()
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
@@ -166,7 +180,12 @@ public final class LogTracker {
     for index in 0..<min(current.count, states) {
       let state = current.state(index)
       for number in system.actions.indices {
-        ignoringTraps { [action = shown.actions[number]] in
+        ignoringTraps { [matcher, action = shown.actions[number]] in
+          if abridgesWideActions, matcher.isWide(number, in: state) {
+            guard !titles.contains(action.name), action.mayBeEnabled(in: state) else { return }
+            titles.insert(action.name)
+            return found.append((action.name, [.name("…")]))
+          }
           scan.forEachSuccessor(of: state, action: number) { choice, _ in
             let arguments = action.arguments(state, choice.ordinal)
             let title = TransitionSystem.title(action.name, arguments)
@@ -245,7 +264,8 @@ public final class LogTracker {
   /// Advances the tracker by one log line. If the line does not match, the states stay unchanged, so that
   /// ``explain(_:)`` can use them.
   public func advance(_ observation: Observation) -> Outcome {
-    if history.isFull { history.collect([previous, current]) }
+    if history.isFull { collectHistory(keeping: [previous, current]) }
+    if sweeper?.isDue == true { sweep(keeping: [], [observation]) }
     lineCount += 1
     noteActor(observation, line: lineCount)
 
@@ -523,4 +543,11 @@ public final class LogTracker {
   }
 
   func emptySet() -> StateSet { StateSet(words: system.layout.words, keyWords: merging?.width ?? 0) }
+}
+
+extension ActionTable {
+  /// Whether an instance is enabled. It is also true if there are too many to tell quickly.
+  fileprivate func mayBeEnabled(in state: UnsafeRawPointer) -> Bool {
+    constantInstanceCount > 100_000 || firstEnabled(in: state, from: 0, .max) >= 0
+  }
 }

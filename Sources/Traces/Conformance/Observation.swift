@@ -22,6 +22,25 @@ public struct Observation {
   /// Whether the mapping left the observation empty. The line then matches one step of any action.
   @inlinable package var isBlank: Bool { alternatives.isEmpty && fields.isEmpty && parameters.isEmpty }
 
+  /// One step of any action, as a guess at what a rejected line should have been.
+  static var guess: Observation {
+    var observation = Observation()
+    observation.alternatives = [[.any]]
+    observation.alternatives[0][0].isGuess = true
+    return observation
+  }
+
+  /// Adds the words of the arguments, whose pooled values must not be freed.
+  package func addRoots(to roots: inout [UInt64]) {
+    for step in alternatives.joined() {
+      for case .bytes(let image) in step.arguments {
+        image.withUnsafeBytes { bytes in
+          for word in 0..<bytes.count / 8 { roots.append(bytes.loadUnaligned(fromByteOffset: 8 * word, as: UInt64.self)) }
+        }
+      }
+    }
+  }
+
   public mutating func removeAll() {
     alternatives = []
     fields.empty()
@@ -45,6 +64,8 @@ public struct StepPattern {
   public var arguments: [Argument]
   /// An optional extra test that a matching step must pass. It receives the state before the step.
   package var admits: ((UnsafePointer<UInt64>, Path.Choice) -> Bool)?
+  /// Whether the pattern only serves a hint, so that it need not match the steps of actions with very many instances.
+  var isGuess: Bool = false
 
   public enum Argument: Hashable {
     case unknown
@@ -52,6 +73,15 @@ public struct StepPattern {
     case ordinal(Int)
     /// A value of a non-finite type, identified by its bytes. See `InstanceIdentity`.
     case bytes([UInt8])
+
+    /// The bytes that `InstanceIdentity` writes for the value.
+    var bytes: InstanceFinder.Argument {
+      switch self {
+      case .unknown: nil
+      case .ordinal(let ordinal): withUnsafeBytes(of: UInt64(ordinal)) { Array($0) }
+      case .bytes(let bytes): bytes
+      }
+    }
   }
 
   public init(action: Int?, arguments: [Argument] = []) {

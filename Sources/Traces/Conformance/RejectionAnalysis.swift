@@ -132,7 +132,9 @@ final class RejectionAnalysis {
     }
 
     guard let best = found.map(\.agreement).max() else {
-      return [Rejection.Candidate(title: name(of: pattern), reason: .noInstance, location: action.location)]
+      var candidate = Rejection.Candidate(title: name(of: pattern), reason: .noInstance, location: action.location)
+      candidate.details = unlessFailing { [self] in MissingInstance(tracker, pattern, number, in: state).details } ?? []
+      return [candidate]
     }
     let nearest = found.filter { $0.agreement == best }.map(\.candidate)
     // If many candidates are all disabled, a single entry is enough to say so.
@@ -158,7 +160,7 @@ final class RejectionAnalysis {
   // MARK: Context
 
   private func allowedSteps() -> [String] {
-    let steps = tracker.enabledSteps(limit: 1000, ofFirst: Self.maxStates)
+    let steps = tracker.enabledSteps(limit: 1000, ofFirst: Self.maxStates, abridgesWideActions: true)
     var seen: Set<String> = []
     var titles: [String] = []
     for step in steps.filter({ isOfActor($0.arguments) }) + steps.filter({ !isOfActor($0.arguments) }) {

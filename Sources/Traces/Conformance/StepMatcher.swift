@@ -24,6 +24,8 @@ final class StepMatcher {
   /// For each action, the approximate number of instances to try.
   private let instanceCounts: [Int]
   private let scratch: UnsafeMutableRawPointer
+  /// For each action whose parameters range over Swift collections, the means to look its arguments up.
+  let finders: [InstanceFinder?]
 
   /// The steps that lead to the match that is currently being passed to the callback.
   @exclusivity(unchecked) private(set) var trail: [Path.Choice] = []
@@ -83,7 +85,8 @@ final class StepMatcher {
       }
     }
 
-    instanceCounts = counts.map { $0?.reduce(1, *) ?? 32 }
+    instanceCounts = zip(counts, system.actions).map { $0?.reduce(1, *) ?? max(32, $1.constantInstanceCount) }
+    finders = system.actions.map(InstanceFinder.init)
     scratch = .allocate(byteCount: limit, alignment: 16)
     first = Level(system)
     levels = [first]
@@ -206,6 +209,7 @@ final class StepMatcher {
     for index in actions {
       guard wantsMore else { return }
       let number = sequence == .reversed ? actions.upperBound - 1 - (index - actions.lowerBound) : index
+      if pattern.isGuess, isWide(number, in: state) { continue }
       if fields.isEmpty, let ordinal = fixedOrdinal(of: pattern, action: number) {
         work &+= 1
         let choice = Path.Choice(action: number, ordinal: ordinal)
@@ -241,6 +245,11 @@ final class StepMatcher {
     return ordinal
   }
 
+  /// Whether an action has so many instances that trying them all is too slow for a hint or an explanation.
+  func isWide(_ action: Int, in state: UnsafePointer<UInt64>) -> Bool {
+    system.actions[action].hasInstances(beyond: system.hasPooledValues ? 1_000 : 100_000, in: state)
+  }
+
   private func hasField(_ fields: [ParameterField], _ action: Int) -> Bool {
     fields.contains { field in system.actions[action].parameterTypes.contains { $0 == field.type } }
   }
@@ -252,6 +261,14 @@ final class StepMatcher {
     if let counts = counts[number] {
       forEachOrdinal(counts, pattern.arguments, 0, 1, 0, body)
       return
+    }
+
+    if let finder = finders[number], !pattern.arguments.isEmpty {
+      let arguments = pattern.arguments.map(\.bytes)
+      return finder.forEachOrdinal(with: arguments, in: state, isReversed: sequence == .reversed) { ordinal in
+        body(ordinal)
+        return wantsMore
+      }
     }
 
     let action = system.actions[number]

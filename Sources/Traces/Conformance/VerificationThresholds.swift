@@ -16,6 +16,8 @@ package struct VerificationThresholds: Sendable {
   /// How many events the search over several processes can backtrack. Older search nodes are fully expanded and then
   /// freed.
   package var window = 8_192
+  /// The number of states without progress after which a search that has dropped old nodes starts again, and keeps them.
+  package var haste = 20_000
   /// The number of states to spend on retrying skipped event orders before a log is rejected.
   package var confirmation = 200_000
   /// When an event is tested for commutativity, the minimum number of events to try from each other process.
@@ -23,6 +25,9 @@ package struct VerificationThresholds: Sendable {
   /// The number of successful tests after which two kinds of events are assumed to commute. This applies only while old
   /// search levels are being freed.
   package var trust = 8
+
+  /// How much the pool may grow before its unused values are freed. Nil if other code in the process may be using it.
+  package var poolBytes: Int?
 
   package init() {}
 }

@@ -51,13 +51,13 @@ final class HistoryChecker {
     }
 
     for (checker, rival) in rivals {
-      if rival.role != .alternative, rival.role != .otherTypes, !verdict.isHolding { continue }
+      if rival.role != .alternative, rival.role != .otherReading, !verdict.isHolding { continue }
       let isTotal = ["linearizable", "strict-serializable"].contains(model.name)
       if isTotal, rival.role == .fewerOrders || rival.role == .moreOrders { continue }
       let other = checker.verdict(for: model, isStopped: isStopped)
       if case .unknown = other, isStopped() { return other }
-      if rival.role == .otherTypes {
-        if other.isOpen || other.isHolding != verdict.isHolding { gaps.append(HistoryGap(rival.question)) }
+      if rival.role == .otherReading {
+        if other.isOpen || other.isHolding != verdict.isHolding { gaps.append(HistoryGap(rival.question, readings: rival.readings)) }
         continue
       }
       if rival.role != .alternative {

@@ -4,7 +4,7 @@ extension LogReader {
   ///
   /// - Parameter first: The first batch, or nil if only truncated batches were found.
   func collectTelemetry(from first: LogRecord?) throws(LogError) {
-    var batches = OpenTelemetry(delivered: context.shared.delivered)
+    var batches = OpenTelemetry(delivered: context.shared.delivered, splitsEvents: readsSpanEvents)
     isCollectingTelemetry = true
 
     var added = 0
@@ -18,8 +18,6 @@ extension LogReader {
       addCutBatches()
       if OpenTelemetry.isBatch(record.root) {
         try batches.add(record)
-      } else if ["resource_logs", "resource_spans"].contains(where: { record.root[$0].isPresent }) {
-        throw record.error(OpenTelemetry.camelCaseAdvice)
       } else {
         noteOther(record)
       }
@@ -44,7 +42,7 @@ extension LogReader {
   /// Salvages the complete records from a truncated telemetry batch. Other documents are ignored.
   func keepRecords(ofCutBatch document: JSONSplitter.Document) {
     let batch = LogRecord()
-    guard let bytes = JSONFragment.closing(document.bytes[...], afterElementOf: ["spans", "logRecords", "logs"]),
+    guard let bytes = JSONFragment.closing(document.bytes[...], afterElementOf: ["spans", "logRecords", "log_records", "logs"]),
       parse(bytes, into: batch, line: document.line) == nil, OpenTelemetry.isBatch(batch.root)
     else { return }
     cutBatches.append(batch)

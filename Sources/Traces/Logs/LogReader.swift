@@ -31,6 +31,8 @@ public final class LogReader {
   package var context: LogFileContext
 
   var telemetry: OpenTelemetry?
+  /// Whether each event of a tracing span is a record of its own.
+  package var readsSpanEvents: Bool = false
   var isCollectingTelemetry: Bool = false
   /// The complete records of batches that were cut off.
   var cutBatches: [LogRecord] = []
@@ -80,6 +82,16 @@ public final class LogReader {
 
   /// The number of lines that were skipped, because they were empty or unrelated text.
   public var passedOver: Int { emptyLines + otherLines }
+
+  /// Whether the first record that was read consists of fields, instead of being text that happens to contain some.
+  package var beginsWithFields: Bool {
+    switch lastForm {
+    case .json, .splitJSON, .itf, .openTelemetry, .csv: true
+    case .prefixedJSON: otherLines == 0
+    case .logfmt: Logfmt.start(in: lastLine) == 0
+    case .jsonValue, .pattern, .envelope, nil: false
+    }
+  }
 
   /// Opens a log file.
   ///

@@ -87,6 +87,9 @@ public final class LogRecord {
     set { madeExtras.origin = newValue }
   }
 
+  /// Whether the line is a span with events, which no code has asked for.
+  package var hasUnreadSpanEvents: Bool { extras?.origin?.fieldOfEvents != nil }
+
   package var doubt: Doubt? { extras?.doubt }
 
   /// Whether the line is in a format in which a truncated line can be mistaken for a complete one.
@@ -225,6 +228,32 @@ public final class LogRecord {
       }
     }
     return names
+  }
+
+  /// A copy of a JSON record in which some fields have other names, or nil if no name changes.
+  func renamingFields(_ rename: (String) -> String?) throws(LogError) -> LogRecord? {
+    var keys: [(token: JSONText.Token, name: String)] = []
+    for (index, token) in tokens.enumerated() where token.kind == .object {
+      var child = index + 1
+      while child < Int(token.next) {
+        if let name = rename(string(tokens[child])) { keys.append((tokens[child], name)) }
+        child = Int(tokens[child + 1].next)
+      }
+    }
+    guard !keys.isEmpty else { return nil }
+
+    var text: [UInt8] = []
+    var copied = 0
+    for (token, name) in keys.sorted(by: { $0.token.start < $1.token.start }) {
+      text += bytes[copied..<Int(token.start)]
+      text += name.utf8
+      copied = Int(token.end)
+    }
+    text += bytes[copied..<textLength]
+
+    let copy = LogRecord()
+    if let failure = text.withUnsafeBytes({ copy.parse($0, file: file, line: line) }) { throw copy.error(failure) }
+    return copy
   }
 
   // MARK: Tokens

@@ -57,6 +57,7 @@ public struct LogValue {
       if record.isWatched {
         record.use?.noteRead(name)
         record.extras?.wasFound = true
+        if token == 0, record.extras?.origin?.fieldOfEvents == name { record.extras?.origin?.fieldOfEvents = nil }
         if record.mayRepeatNames { noteRepetition(of: name, at: key, before: Int(record.tokens[token].next)) }
       }
       return LogValue(record: record, token: key + 1)

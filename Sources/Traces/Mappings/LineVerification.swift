@@ -49,6 +49,8 @@ final class LineVerification {
     let record = self.record
     let event = self.event
     if triesDepth { tracker.lineWorkLimit = thresholds.maxLineWork }
+    tracker.pendingLines = { [unowned self] in [previous, postponed ?? previous] }
+    defer { tracker.pendingLines = { [] } }
 
     while try next() {
       let work = tracker.work
@@ -116,6 +118,7 @@ final class LineVerification {
   /// Checks the rest of the log depth-first. If that gives no verdict, it falls back to breadth-first.
   private func followDepthFirst(_ first: [Line]) throws -> VerificationReport {
     tracker.lineWorkLimit = .max
+    tracker.sweeper = nil
     var lines = first
     while try next() { lines.append(line) }
     let before = tracker.lineCount
@@ -133,6 +136,9 @@ final class LineVerification {
     let count = search.followedCount
     guard outcome == .rejected else {
       noteUnchecked(lines[count...])
+      if let place = lines.dropFirst(count).first?.place {
+        pass.draft.notes.append("the best behaviour got as far as \(place.file):\(place.line)")
+      }
       return concluding { pass.stopped(outcome == .tooMany ? "states" : nil) }
     }
 
@@ -219,10 +225,11 @@ final class LineVerification {
   private func doubtFailure(at line: Line) {
     if line.isUnfinished { pass.doubtFailure(atUnfinishedLine: line.place.line, of: line.place.file) }
 
-    // A lost line is replaced with one arbitrary step. That is not enough if lines can stand for several steps, or if
-    // the mapping keeps state between lines.
+    // A lost line is replaced with one arbitrary step. That is not enough if lines can stand for several steps, if the
+    // mapping keeps state between lines, or if the step may have had any arguments.
     let interpreter = pass.follower.interpreter
     let trustsSubstitutes = !interpreter.remembersLines && !interpreter.context.hasSequences
+      && pass.follower.openParameters?.isEmpty != false
     let position = source.position(file: line.place.file, line: line.place.line)
     pass.doubtFailure(
       after: (source.lostLines + source.possibleLosses).filter {

@@ -207,10 +207,6 @@ package final class LogContext {
   }
 }
 
-extension Finite {
-  fileprivate static func value<P>(_ ordinal: Int, as _: P.Type) -> P { Self(uncheckedOrdinal: ordinal) as! P }
-}
-
 private typealias OptionalForm = (wrapped: Any.Type, isNil: (UnsafeRawPointer) -> Bool)
 
 /// An optional argument of a step. Nil means that the argument is unknown.

@@ -29,11 +29,21 @@ package final class LogFollower {
   private let watchedLines: Int
   /// The event of the line that was read last.
   let current: UnsafeMutablePointer<RawEvent>
+  /// Nil if the follower takes only the specification's own instances.
+  @exclusivity(unchecked) private(set) var openParameters: OpenParameters?
 
-  /// Throws `LogFailure` if the mapping hides an action that does not exist.
+  /// Throws `LogFailure` if the mapping hides or opens an action that does not exist.
+  ///
+  /// - Parameter takesLoggedInstances: Whether the tracker may take steps that the given system does not have.
   package init(
-    _ system: TransitionSystem, _ interpreter: LogInterpreter, _ options: LogTracker.Options, watchedLines: Int = 1000
+    _ given: TransitionSystem, _ interpreter: LogInterpreter, _ options: LogTracker.Options, watchedLines: Int = 1000,
+    takesLoggedInstances: Bool = false
   ) throws(LogFailure) {
+    var system = given
+    var open: OpenParameters?
+    if takesLoggedInstances, let declared = interpreter.openParameters {
+      open = try OpenParameters(declared, in: &system)
+    }
     self.system = system
     self.interpreter = interpreter
     self.watchedLines = watchedLines
@@ -48,9 +58,14 @@ package final class LogFollower {
     }
     options.hidden.limit = interpreter.hidden.limit
 
+    if options.hidden.limit > 0 { open?.note(hidden: options.hidden.actions) }
+    openParameters = open
+
     tracker = LogTracker(system, options: options)
     let names = interpreter.context.names
-    tracker.naming = { system.named(by: names) }
+    tracker.naming = { [system] in system.named(by: names) }
+    tracker.describeArgument = LogNaming(names: names).argument
+    tracker.canOpenParameters = open != nil
     current = .copying([RawEvent()])
   }
 
@@ -94,7 +109,9 @@ package final class LogFollower {
     if let error { throw .log(error as? LogError ?? record.error("\(error)")) }
     if let error = record.ambiguity { throw .log(error) }
     if let flaw { throw .mapping(flaw, at: record.error("")) }
-    if current.pointee.isSkipped || current.pointee.observation.parameters.isEmpty { return }
+    if current.pointee.isSkipped { return }
+    if openParameters?.isEmpty == false { openParameters?.note(current.pointee.observation, in: record) }
+    if current.pointee.observation.parameters.isEmpty { return }
     if let field = current.pointee.observation.parameters.first(where: { !hasParameter(for: $0) }) {
       throw .mapping(
         "the mapping checks \"\(field.name)\" on a parameter of type \(field.type), "

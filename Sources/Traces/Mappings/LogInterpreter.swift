@@ -12,6 +12,8 @@ package class LogInterpreter {
   var hidden: HiddenActions { HiddenActions() }
   var order: LogOrder { .file }
   var identitiesComeFromLines: Bool { false }
+  /// Nil if there is no mapping that could declare any.
+  var openParameters: [String: [Int]]? { nil }
 
   /// The states in which the log begins, or nil for the initial states of the specification.
   package func initialStates(_ layout: Layout) -> [[UInt64]]? { nil }
@@ -35,7 +37,7 @@ package final class MappedLog<Mapping: ValueLogMapping>: LogInterpreter {
   /// A copy of the mapping from before the first line was read. Holding this copy forces copy-on-write, so any array or
   /// dictionary that the mapping modifies gets a new address. The change can then be detected by comparing the
   /// mapping's bytes with `initialBytes`.
-  private var pristine: Mapping
+  @usableFromInline package private(set) var pristine: Mapping
   @exclusivity(unchecked) private var initialBytes: [UInt8] = []
   @exclusivity(unchecked) private var hasChanged = false
   @exclusivity(unchecked) private var event: LogEvent<Mapping.Spec>
@@ -58,6 +60,7 @@ package final class MappedLog<Mapping: ValueLogMapping>: LogInterpreter {
   }
 
   override var hidden: HiddenActions { mapping.hidden }
+  override var openParameters: [String: [Int]]? { mapping.openParameters }
   override var order: LogOrder { mapping.order }
   override var identitiesComeFromLines: Bool { mapping.identitiesComeFromLines }
 

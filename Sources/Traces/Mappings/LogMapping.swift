@@ -45,7 +45,10 @@ import DistCheckLogs
 /// - `verify` normally streams the log, and keeps about 20 bytes for every message id. It holds the whole log in memory
 ///   if a single log is checked depth-first, if the log is in OpenTelemetry's format, or if it has to start again. It
 ///   stops when its memory use has grown by a third of `--memory`.
-/// - Each distinct string or collection in a state, or read by `as`, stays in memory until the process ends.
+/// - `verify` frees the strings and collections of states that no longer fit, except while it checks a single log
+///   depth-first or treats unnamed identities alike. A step that changes a large collection still copies and hashes it.
+/// - A behaviour has no replay token if it uses a value of an open parameter that the specification does not list, or
+///   chooses from a collection of more than 256 elements.
 /// - `--coverage` counts the steps of only one order of several processes, and counts every step that a cut line could
 ///   stand for. It does not report on the parts of a condition.
 /// - With `--optimize never`, a rejection cannot show the values that a guard read.
@@ -64,9 +67,34 @@ public protocol ValueLogMapping {
   /// nil, for logs in JSON, logfmt or CSV. `--pattern` overrides it.
   static var pattern: String? { get }
 
+  /// The regular expression for one file, given its name, or nil if that file is in JSON, logfmt or CSV. The default is
+  /// ``pattern``.
+  ///
+  /// Among several files, one in JSON, logfmt or CSV is also read as such if its pattern matches none of its lines.
+  static func pattern(for file: String) -> String?
+
+  /// Whether each event of a tracing span is a line of its own. False by default, in which case the span's line has them
+  /// in a list.
+  ///
+  /// Such a line has the event's attributes, its `name` and its `timeUnixNano`. The span's name is in `span.name`, and
+  /// the span's other fields keep their names.
+  static var readsSpanEvents: Bool { get }
+
   /// The specification, with its constants set to match the real system. By default, all constants have their default
-  /// values.
+  /// values. It is read once, after ``begin(_:)``.
   var specification: Spec { get }
+
+  /// The parameters that take any value of their type from the log, as positions for each action's name. There are none
+  /// by default.
+  ///
+  /// ```swift
+  /// // Action("Pay", for: ["r1", "r2"], accounts, 1...3)
+  /// var openParameters: [String: [Int]] { ["Pay": [0, 2]] }
+  /// ```
+  /// Positions count from 0, and must be those of `for:` parameters. The values that the specification lists then bound
+  /// only its searches. If a step is hidden, or its line lacks an open argument, only the listed values are tried, so a
+  /// mismatch is inconclusive.
+  var openParameters: [String: [Int]] { get }
 
   /// The states in which the log can begin. The default, nil, means the initial states of the specification.
   var initial: [Spec.State]? { get }
@@ -100,6 +128,9 @@ public protocol LogMapping: ValueLogMapping where Spec: Specification {}
 extension ValueLogMapping {
   public static func sizes(_ log: LogPreview) throws -> [Int] { [] }
   public static var pattern: String? { nil }
+  public static func pattern(for file: String) -> String? { pattern }
+  public static var readsSpanEvents: Bool { false }
+  public var openParameters: [String: [Int]] { [:] }
   @inlinable public var specification: Spec { Spec() }
   public var initial: [Spec.State]? { nil }
   public var hidden: HiddenActions { HiddenActions() }
@@ -173,7 +204,8 @@ public struct LogPreview {
         names.append(try value.name)
         // Stop early: no type can have this many identities, and reading millions of names would take minutes.
         if names.count > 65_535 {
-          throw value.error("the field has more than 65,535 distinct names, which exceeds the maximum model size")
+          throw value.error("the field has more than 65,535 distinct names, which exceeds the maximum model size; "
+            + "for request ids, see `openParameters` in distcheck help logs")
         }
       }
       return true

@@ -16,7 +16,8 @@ import DistCheckLogs
 /// monitor from one thread at a time.
 ///
 /// Events are checked in the order in which they are observed, regardless of ``ValueLogMapping/order``.
-/// ``ValueLogMapping/begin(_:)`` is not called, because there is no log to look at beforehand.
+/// ``ValueLogMapping/begin(_:)`` is not called, because there is no log to look at beforehand. An open
+/// parameter for which an event gives no argument takes only the values that the specification lists.
 public final class LogMonitor<Mapping: ValueLogMapping> {
   /// The result of the events so far.
   public enum Verdict: Equatable {
@@ -66,7 +67,7 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
     options.maxStates = maxStates
     options.historyLimit = 1 << 14
     do {
-      follower = try LogFollower(system, mapped, options, watchedLines: 0)
+      follower = try LogFollower(system, mapped, options, watchedLines: 0, takesLoggedInstances: true)
     } catch { throw LogMonitor.error(error) }
     verdict = .fits(states: 0)
     verdict = Self.verdict(try follower.tracker.begin(), system)
@@ -100,7 +101,7 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
   }
 
   private func follow(_ observation: Observation, shown text: String) -> Verdict {
-    verdict = Self.verdict(follower.tracker.advance(observation), follower.system)
+    verdict = Self.verdict(followingLargeValues { follower.tracker.advance(observation) }, follower.system)
     if verdict == .rejected { explanation = follower.explanation(of: observation, number: eventCount, text: text) }
     return verdict
   }

@@ -12,6 +12,13 @@ struct LogNaming {
       return index < known.count ? .name(known[index]) : .integer(index)
     }
   }
+
+  /// The value that some bytes identify as the argument of an action.
+  func argument(_ bytes: [UInt8], of type: Any.Type) -> Value? {
+    guard let layout = (try? Layout.of(type)).map(named) else { return nil }
+    guard let finite = type as? any Finite.Type else { return layout.value(at: bytes) }
+    return finite.value(bytes.withUnsafeBytes { $0.loadUnaligned(as: Int.self) }, layout)
+  }
 }
 
 extension TransitionSystem {

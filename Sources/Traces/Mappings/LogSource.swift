@@ -11,6 +11,7 @@ package final class LogSource {
   final class File {
     let path: String
     let spool: Spool?
+    let pattern: String?
     @exclusivity(unchecked) var counts: VerificationReport.File
     /// The error from the first line that was treated as unrelated text because the mapping could not read it.
     var firstDismissal: LogFailure?
@@ -20,15 +21,18 @@ package final class LogSource {
     var reader: LogReader?
     var damage: [LogError] = []
 
-    init(path: String, spool: Spool?, _ counts: VerificationReport.File) {
+    init(path: String, spool: Spool?, pattern: String?, _ counts: VerificationReport.File) {
       self.path = path
       self.spool = spool
+      self.pattern = pattern
       self.counts = counts
     }
   }
 
   let files: [File]
-  private let pattern: String?
+  private let readsSpanEvents: Bool
+  /// The file and the line of the first span that has events which the mapping has not looked at.
+  private(set) var firstUnreadSpanEvents: String?
   private let isStopped: () -> Bool
   @exclusivity(unchecked) private var reader: LogReader?
   @exclusivity(unchecked) private(set) var index = -1
@@ -56,15 +60,16 @@ package final class LogSource {
       let files = group.map { index in
         File(
           path: log.paths[index], spool: log.spools[log.paths[index]].map { Spool(path: $0, isKept: keepsPipes) },
+          pattern: log.pattern(ofFile: log.names[index], default: pattern),
           VerificationReport.File(name: log.names[index], log: log.names[group.last!]))
       }
-      return LogSource(files, shared, pattern: log.pattern ?? pattern, isStopped: isStopped)
+      return LogSource(files, shared, readsSpanEvents: log.readsSpanEvents, isStopped: isStopped)
     }
   }
 
-  private init(_ files: [File], _ shared: LogFileContext.Shared, pattern: String?, isStopped: @escaping () -> Bool) {
+  private init(_ files: [File], _ shared: LogFileContext.Shared, readsSpanEvents: Bool, isStopped: @escaping () -> Bool) {
     self.files = files
-    self.pattern = pattern
+    self.readsSpanEvents = readsSpanEvents
     self.isStopped = isStopped
     file = files[0]
     context = LogFileContext(name: files[0].counts.log, shared: shared)
@@ -115,7 +120,7 @@ package final class LogSource {
       file = files[index]
       let name = file.counts.name
       reader = try LogReader(
-        path: file.path, name: name, format: LogFormat(path: name, pattern: pattern), spool: file.spool
+        path: file.path, name: name, format: LogFormat(path: name, pattern: file.pattern), spool: file.spool
       ) {
         [unowned self] in
         wasStopped = isStopped() || patience.map { ContinuousClock.now > $0 } ?? false
@@ -124,6 +129,7 @@ package final class LogSource {
       file.reader = reader
       record.log = context
       reader?.context = context
+      reader?.readsSpanEvents = readsSpanEvents
       reader?.suspects.fields = fieldsRead
       reader?.isStopped = { [unowned self] in
         wasStopped = isStopped()
@@ -182,6 +188,7 @@ package final class LogSource {
         continue
       }
 
+      if record.hasUnreadSpanEvents { firstUnreadSpanEvents = firstUnreadSpanEvents ?? "\(record.file):\(record.line)" }
       file.counts.matched += 1
       if follower.current.pointee.isSkipped { file.counts.skipped += 1 } else { reader?.hasEvents = true }
       if file.counts.matched & 1023 == 0, isStopped() { throw Stopped() }
@@ -240,7 +247,7 @@ package final class LogSource {
           + "the mapping \(sum(\.skipped) == matched ? "skips all of" : "finds no step or value in") \(lines)"
       } else if sum(\.other) == 0 {
         read == 0 ? "the log is empty" : "there are no events in \(lines)"
-      } else if pattern != nil {
+      } else if files.contains(where: { $0.pattern != nil }) {
         "the pattern matches nothing in \(lines)"
       } else {
         "found no JSON, logfmt or CSV with a field that the mapping reads in \(lines); for plain text, pass --pattern"

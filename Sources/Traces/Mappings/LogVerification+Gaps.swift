@@ -19,6 +19,8 @@ extension LogVerification {
     }
 
     for source in sources { addGaps(of: source, isAccepted: report.verdict == .accepted) }
+    if report.verdict != .accepted { possibleCause = possibleCause ?? unreadFile ?? follower.openParameters?.doubt }
+    addGapOfSpanEvents(isAccepted: report.verdict == .accepted)
     if let firstBlankLine {
       let text =
         "the mapping gives no step or value for \(counted(blankLines, "line")), starting at \(firstBlankLine); "
@@ -60,6 +62,27 @@ extension LogVerification {
         "\(file.counts.name):\(line) repeats \(counted(count, "earlier record")); if the exporter sent the batch twice, "
         + "remove the copy, or give each record the attribute log.record.uid"
       possibleCause = possibleCause ?? text
+    }
+  }
+
+  /// Describes a file that has text but no events, whose events a failure may be missing.
+  private var unreadFile: String? {
+    guard !request.allowedGaps.contains(.missingLines),
+      let file = sources.flatMap(\.counts).first(where: { $0.matched == 0 && $0.other > 0 })
+    else { return nil }
+    return "no line of \(file.name) was read; give it a pattern with --pattern \("\(file.name)=REGEX".shellWord), "
+      + "or pass --allow missing-lines if it has no events"
+  }
+
+  private func addGapOfSpanEvents(isAccepted: Bool) {
+    guard let place = sources.lazy.compactMap(\.firstUnreadSpanEvents).first else { return }
+    let text =
+      "the mapping does not read the events of the span at \(place); to get each event as a line, declare "
+      + "`static var readsSpanEvents: Bool { true }` in the mapping"
+    if isAccepted || request.allowedGaps.contains(.unmappedLines) {
+      gaps.append((.unmappedLines, text))
+    } else {
+      possibleCause = possibleCause ?? "\(text); if they are no steps, pass --allow unmapped-lines"
     }
   }
 

@@ -1,6 +1,7 @@
 import CDistCheckEngine
 import DistCheckConformance
 import DistCheckKernel
+import DistCheckLanguage
 import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
@@ -10,6 +11,20 @@ import DistCheckSystem
 /// Runs one pass over a log's files, and builds the report. `LineVerification` or `ProcessVerification` does the actual
 /// checking.
 package final class LogVerification {
+  /// What a pass does differently, because an earlier pass had to start again.
+  struct Manner {
+    /// Whether all events of several processes are read before any of them is checked.
+    var isWhole: Bool = false
+    var hasLeapDay: Bool = false
+    /// The lines at which a hasty search has got stuck. If they are nil, the search may be hasty.
+    var stuckAt: String?
+  }
+
+  /// A hasty `CutSearch` has got stuck at some lines.
+  struct NeedsCare: Error {
+    let lines: String
+  }
+
   let follower: LogFollower
   let request: Request.Verification
   let thresholds: VerificationThresholds
@@ -51,16 +66,21 @@ package final class LogVerification {
       try LogFollower(system, try interpreter(), LogTracker.Options())
     }
 
-    func pass(_ groups: [[Int]], isWhole: Bool = false, hasLeapDay: Bool = false) throws -> VerificationReport {
-      let shared = LogFileContext.Shared(hasLeapDay: hasLeapDay)
+    func pass(_ groups: [[Int]], _ manner: Manner = Manner()) throws -> VerificationReport {
+      let shared = LogFileContext.Shared(hasLeapDay: manner.hasLeapDay)
+      var next = manner
       do {
-        return try LogVerification(
-          system, mapping, request, specification, pattern, thresholds, groups, shared, isStopped: isStopped
-        ).run(isWhole: isWhole)
-      } catch is NeedsWholeLog where !isWhole || shared.hasMissedLeapDay {
-        mapping = try interpreter()
-        return try pass(groups, isWhole: true, hasLeapDay: shared.hasLeapDay)
+        let verification = try LogVerification(
+          system, mapping, request, specification, pattern, thresholds, groups, shared, isStopped: isStopped)
+        return try followingLargeValues { try verification.run(manner) }
+      } catch is NeedsWholeLog where !manner.isWhole || shared.hasMissedLeapDay {
+        next.isWhole = true
+        next.hasLeapDay = shared.hasLeapDay
+      } catch let error as NeedsCare {
+        next.stuckAt = error.lines
       }
+      mapping = try interpreter()
+      return try pass(groups, next)
     }
 
     var report = try pass(rotations.map(\.order))
@@ -112,12 +132,14 @@ package final class LogVerification {
     // With several processes, coverage is counted at the end, along the behaviour that was found.
     if isPartial && request.countsCoverage { options.historyLimit = 1 << 28 }
 
-    follower = try LogFollower(system, interpreter, options)
+    follower = try LogFollower(system, interpreter, options, takesLoggedInstances: true)
+    draft.notes += follower.openParameters?.notes(system) ?? []
+    tracker.sweeper = thresholds.poolBytes.flatMap { PoolSweeper(system, maxBytes: $0) }
     for source in sources { source.fieldsRead = { [use = follower.use] in use.found } }
   }
 
-  /// If `isWhole` is true, all events of a multi-process log are read before any of them is checked.
-  private func run(isWhole: Bool) throws -> VerificationReport {
+  private func run(_ manner: Manner) throws -> VerificationReport {
+    defer { for action in follower.system.actions { action.logged?.restore() } }
     do {
       if case .broken(let property) = try tracker.begin() { return broken(property, at: nil) }
     } catch { return failed(error, "the initial states", at: nil) }
@@ -126,11 +148,11 @@ package final class LogVerification {
       let record = LogRecord()
       let report: VerificationReport
       if sources.count > 1 || follower.interpreter.order != .file {
-        report = try ProcessVerification(self).run(isWhole: isWhole, first: nil)
+        report = try ProcessVerification(self).run(manner, first: nil)
       } else if try !readFirstLine(into: record) {
         report = self.report(.accepted)
       } else if record.origin?.span != nil {
-        report = try ProcessVerification(self).run(isWhole: true, first: record)
+        report = try ProcessVerification(self).run(manner, first: record)
       } else {
         report = try LineVerification(self, record).run()
       }
@@ -228,6 +250,7 @@ package final class LogVerification {
     // A trace of only the last step has no `system`, so take the locations of the `Assert` statements from the
     // tracker's state layout.
     var trace = Report.Trace(found)
+    if !tracker.isReplayable { trace.token = "" }
     if found.system == nil {
       trace.presentation.assertions = TracePresentation(layout: tracker.shown.layout).assertions
     }
@@ -273,9 +296,11 @@ package final class LogVerification {
       tracker.explain(observation), hints: hints, place: place, actor: observation.actor?().description,
       placeOfLine: placeOfLine)
     for (index, candidate) in rejection.candidates.enumerated() where candidate.reason == "not enabled" {
-      rejection.candidates[index].instance = tracker.disabledInstances[candidate.step].map {
-        .init(action: $0.choice.action, ordinal: $0.choice.ordinal, words: $0.state)
-      }
+      // A guard is explained in another process, which has neither the pooled values nor the logged instances.
+      guard let (state, choice) = tracker.disabledInstances[candidate.step], !follower.system.hasPooledValues,
+        !follower.system.isLogged(choice)
+      else { continue }
+      rejection.candidates[index].instance = .init(action: choice.action, ordinal: choice.ordinal, words: state)
     }
     return rejection
   }

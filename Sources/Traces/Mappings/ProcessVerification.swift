@@ -28,8 +28,8 @@ final class ProcessVerification {
     skew = if case .partial(let skew) = pass.follower.interpreter.order { skew } else { nil }
   }
 
-  /// `first` is the first line of the only log, if it has been interpreted already.
-  func run(isWhole: Bool, first: LogRecord?) throws -> VerificationReport {
+  /// `first` is the first line of the only log, if it has been interpreted already. Such a log is read whole.
+  func run(_ manner: LogVerification.Manner, first: LogRecord?) throws -> VerificationReport {
     if let skew, !(skew >= 0) {
       throw LogFailure.mapping("the mapping's skew is \(skew), but it must be zero or more", at: LogError(""))
     }
@@ -40,19 +40,23 @@ final class ProcessVerification {
     pass.draft.ordering.means = []
     let events = try ConcurrentEvents(
       pass.sources.map { reader(of: $0, first: first) }, skew: skew,
-      lookahead: isWhole ? nil : pass.thresholds.lookahead
+      lookahead: manner.isWhole || first != nil ? nil : pass.thresholds.lookahead
     ) { [pass] in pass.follower.interpreter.remembersLines }
     if events.isComplete { pass.follower.mergeUnnamed() }
 
+    // A single pipe of spans cannot be read again.
     let search = CutSearch(
-      tracker, events, pass.thresholds, isBreadthFirst: isBreadthFirst, usesTrials: !pass.request.triesAllOrders)
+      tracker, events, pass.thresholds, isBreadthFirst: isBreadthFirst, usesTrials: !pass.request.triesAllOrders,
+      isHasty: !isBreadthFirst && manner.stuckAt == nil && first == nil)
     var outcome = CutSearch.Outcome.stopped
     var impasse: Impasse?
     do {
       outcome = try search.run()
-      if outcome == .stuck || outcome == .tooMany { impasse = try search.impasse() }
+      if outcome != .accepted && outcome != .needsCare { impasse = try search.impasse() }
     } catch is LogSource.Stopped { outcome = .stopped }
     if impasse == nil { search.adoptBest() }
+    let nextLines = search.nextEvents.prefix(8).map { "\($0.file):\($0.line)" }.joined(separator: ", ")
+    if outcome == .needsCare { throw LogVerification.NeedsCare(lines: nextLines) }
     pass.noteUnchecked(
       search.eventsLeft.lazy.filter { !$0.isSkipped && $0 !== impasse?.blamed }.map { ($0.file, $0.observation) })
 
@@ -67,7 +71,13 @@ final class ProcessVerification {
     if pass.request.countsCoverage { tracker.noteCoverageOfBehaviour() }
 
     guard outcome != .accepted else { return pass.report(.accepted) }
-    guard var impasse else { return pass.stopped(outcome == .tooMany ? "states" : nil) }
+    if outcome != .stuck, let lines = manner.stuckAt {
+      pass.draft.notes.append("an earlier, quicker attempt got stuck at \(lines)")
+    }
+    guard var impasse else {
+      if !nextLines.isEmpty { pass.draft.notes.append("the best event order got as far as \(nextLines)") }
+      return pass.stopped(outcome == .tooMany ? "states" : nil)
+    }
     if outcome != .stuck { impasse.isConclusive = false }
     doubtFailure(of: events)
     return report(impasse, search, outcome, total: events.count, path: path)
@@ -274,7 +284,8 @@ final class ProcessVerification {
       let order =
         skew == nil
         ? "order the events by timestamps, vector clocks or messages" : "use a smaller skew if the clocks allow it"
-      report.notes.append("to get a verdict, \(order), or \(hasRoom ? "pass --all-orders" : "raise --max-states")")
+      let option = outcome == .stopped ? "allow more time" : hasRoom ? "pass --all-orders" : "raise --max-states"
+      report.notes.append("to get a verdict, \(order), or \(option)")
       if case .breaks(let property, let event?) = impasse.cause {
         report.notes.append(
           "the event order that matches most of the log violates \"\(pass.follower.system.properties[property].name)\" "

@@ -30,7 +30,7 @@ import Testing
       var properties: Properties<State> {
         Always("addressed") { s in
           guard scans else { return s.network.allSatisfy { $0.to < clients } }
-          for letter in s.network where letter.to >= clients { return false }
+          if !s.network.filter({ $0.to >= clients }).isEmpty { return false }
           return true
         }
         Eventually("done") { s in s.round == rounds }
@@ -78,7 +78,7 @@ import Testing
 
   @Test func limitsStopTheSets() async throws {
     let endless = "--safety --network-sets always --json -D clients=12 -D maxTicks=1000000000"
-    for (limit, reason) in [("--timeout 300ms", "timeout"), ("--memory 1M", "memory")] {
+    for (limit, reason) in [("--timeout 300ms", "timeout"), ("--memory 16M", "memory")] {
       let outcome = try await run("\(endless) \(limit)")
       let report = try #require(JSON(parsing: outcome.output))
       #expect(outcome.code == 20 && report["stopReason"] == .string(reason))
@@ -87,7 +87,7 @@ import Testing
   }
 
   @Test func aStoppedSearchSaysThatSafetyWouldFinish() async throws {
-    let outcome = try await run("-D clients=12 --memory 2M")
+    let outcome = try await run("-D clients=12 --memory 16M")
     #expect(outcome.code == 20)
     #expect(
       words(outcome).contains("with --safety, the search can use network sets, and would finish"), "\(outcome.output)")

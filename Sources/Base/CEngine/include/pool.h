@@ -19,11 +19,11 @@ enum {
 /// No record is larger than this, apart from its header.
 enum { CE_LONG_BYTES = 2048, CE_MOST_LISTED = 128 };
 
-/// The header of one pooled value. A record never moves or changes.
+/// The header of one pooled value. A record never changes, and only `ce_sweep_pool` moves it.
 typedef struct {
   uint64_t number;  // a hash of the tag and the bytes, so it is the same in every thread and process
   uint32_t size;
-  uint16_t stride;  // the size of an entry, if the value is listed
+  uint16_t stride;  // the size of an entry, if the value is listed; also marks a branch of a long value
   uint8_t form;
   uint8_t shortTag;  // use ce_tag
 } ce_content;
@@ -125,8 +125,9 @@ ce_pool_mark ce_mark_pool(ce_pool *pool);
 /// Iterates over the values that were added before a mark. The cursor begins at 0. Returns NULL at the end.
 const ce_content *ce_next_content(const ce_pool *pool, ce_pool_mark mark, uint64_t *cursor);
 
-/// Frees the values that were added after a mark. No other thread may be using the pool.
-void ce_release_pool(ce_pool *pool, ce_pool_mark mark);
+/// Frees the values that were added after a mark, except those whose numbers are among the roots or in a value that is
+/// kept. The kept values move. No other thread may be using the pool. Returns false if memory runs out.
+bool ce_sweep_pool(ce_pool *pool, ce_pool_mark mark, const uint64_t *roots, ptrdiff_t count);
 
 /// How often values have been freed.
 uint64_t ce_release_count(const ce_pool *pool);

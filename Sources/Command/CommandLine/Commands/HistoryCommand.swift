@@ -30,6 +30,9 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
       valueName: "name"))
   var models: [String] = []
 
+  @Flag(help: "Check the files as parts of one history, such as one file for each client. (default: check each separately)")
+  var join: Bool = false
+
   @OptionGroup(title: "How to read the file") var reading: HistoryReadingOptions
 
   @OptionGroup var json: JSONFlag
@@ -60,7 +63,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
         anomalies
         """)
     }
-    if picture != nil && paths.count > 1 { throw ValidationError("--svg draws a single history; give only one file") }
+    if picture != nil && histories.count > 1 { throw ValidationError("--svg draws a single history; give only one file") }
     if paths.count(where: { $0 == "-" }) > 1 { throw ValidationError("-: standard input can be read only once") }
     let inputs = paths + [reading.object].compactMap { $0 }
     try reports.validate(inputs: inputs)
@@ -74,16 +77,21 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
 
   func run() async throws {
     let ledger = Ledger()
-    let files = paths.map { ledger.open(.file, Self.name(of: $0)) }
+    let files = histories.map { ledger.open(.file, Self.name(of: $0)) }
     var results = HistoryResults(wantsPage: reports.html != nil)
     var gaps: [HistoryGap] = []
+    var readings: [[HistoryGap.Option]] = []
 
     do {
       var library: ObjectLibrary?
       if let path = reading.object { library = try await ObjectLibrary.load(path) }
-      for (path, file) in zip(paths, files) {
-        guard let report = check(path, file, against: library, &results) else { continue }
+      for (paths, file) in zip(histories, files) {
+        guard let report = check(paths, file, against: library, &results) else { continue }
         if file.status == .inconclusive, report.canAcceptGaps { gaps += report.gaps }
+        if file.status == .inconclusive, readings.isEmpty {
+          let first = report.gaps.first { !$0.readings.isEmpty }?.readings ?? []
+          readings = report.gaps.map(\.readings).filter { $0.contains(where: first.contains) }.flatMap(\.self).withoutRepetitions
+        }
       }
     } catch let error as CommandError {
       Terminal.complain(error.message)
@@ -91,25 +99,46 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     }
     if Interrupts.count > 0 { ledger.open(.task, "the run").close(as: .partlyChecked(.interrupted)) }
 
-    if !json.isSet, let command = Self.command(accepting: gaps, Array(CommandLine.arguments.dropFirst())) {
-      for line in ["", "To accept the history despite these gaps, run:", "  \(command)"] { Terminal.print(line) }
-    }
+    advise(gaps, readings)
     ledger.write(results.run, to: reports)
     try ledger.status.exitUnlessSuccess()
   }
 
-  private static func name(of path: String) -> String { path == "-" ? "standard input" : path }
+  /// The files of each history.
+  private var histories: [[String]] { join ? [paths] : paths.map { [$0] } }
+
+  private static func name(of paths: [String]) -> String {
+    let names = paths.map { $0 == "-" ? "standard input" : $0 }
+    return (names.count > 4 ? [names[0], "…", names[names.count - 1]] : names).joined(separator: ", ")
+  }
+
+  private func advise(_ gaps: [HistoryGap], _ readings: [[HistoryGap.Option]]) {
+    let arguments = Array(CommandLine.arguments.dropFirst())
+    if histories.count > 1 {
+      let note = "The files were checked separately. If they are parts of one history, pass --join."
+      if json.isSet { Terminal.inform(note) } else { for line in ["", note] { Terminal.print(line) } }
+    }
+    guard !json.isSet else { return }
+
+    if !readings.isEmpty {
+      let commands = readings.map { "  " + Self.command(adding: $0, arguments) }
+      for line in ["", "To choose how the history is read, run one of:"] + commands { Terminal.print(line) }
+    }
+    if let command = Self.command(accepting: gaps, arguments) {
+      for line in ["", "To accept the history despite these gaps, run:", "  \(command)"] { Terminal.print(line) }
+    }
+  }
 
   /// Returns nil if the file was not checked.
   private func check(
-    _ path: String, _ file: Ledger.Entry, against library: ObjectLibrary?, _ results: inout HistoryResults
+    _ paths: [String], _ file: Ledger.Entry, against library: ObjectLibrary?, _ results: inout HistoryResults
   ) -> HistoryReport? {
     guard Interrupts.count == 0 else {
       results.add(CommandError(.inconclusive, "\(file.name): interrupted"), of: file)
       return nil
     }
     do {
-      let report = try check(path, against: library)
+      let report = try check(paths, against: library)
       results.add(report, of: file)
       return report
     } catch {
@@ -123,20 +152,23 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   ///
   /// Returns nil if none of the gaps has such an option.
   static func command(accepting gaps: [HistoryGap], _ arguments: [String]) -> String? {
-    let added = gaps.flatMap(\.options).withoutRepetitions.flatMap { option in
+    let options = gaps.flatMap(\.options).withoutRepetitions
+    return options.isEmpty ? nil : command(adding: options, arguments)
+  }
+
+  private static func command(adding options: [HistoryGap.Option], _ arguments: [String]) -> String {
+    let added = options.flatMap { option in
       option.value.hasPrefix("-") ? ["\(option.name)=\(option.value)"] : [option.name, option.value]
     }
-    guard !added.isEmpty else { return nil }
-
     var words = ["distcheck"] + arguments
     words.insert(contentsOf: added, at: words.firstIndex(of: "--") ?? words.count)
     return words.map(\.shellWord).joined(separator: " ")
   }
 
-  private func check(_ path: String, against library: ObjectLibrary?) throws(CommandError) -> HistoryReport {
-    let name = Self.name(of: path)
+  private func check(_ paths: [String], against library: ObjectLibrary?) throws(CommandError) -> HistoryReport {
+    let name = Self.name(of: paths)
     let deadline = timeout.limit.map { ContinuousClock.now + $0.duration }
-    var history = try read(path, name: name, until: deadline)
+    var history = try read(paths, name: name, until: deadline)
     let limit = deadline.map { max($0 - .now, .zero) } ?? Self.defaultLimit
 
     defer { library?.endHistory() }
@@ -147,7 +179,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
 
     var early: HistoryReport?
     let report = HistoryReport(
-      checking: history, file: name, models: try models(for: history, path), limit: limit,
+      checking: history, file: name, models: try models(for: history, name), limit: limit,
       memory: Bounds(memory: memory.size?.bytes).memory, isStopped: { Interrupts.count > 0 }
     ) { first in
       guard !json.isSet else { return }
@@ -181,17 +213,18 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     )
   }
 
-  private func read(_ path: String, name: String, until deadline: ContinuousClock.Instant?) throws(CommandError)
+  private func read(_ paths: [String], name: String, until deadline: ContinuousClock.Instant?) throws(CommandError)
     -> RecordedHistory
   {
-    let isInput = path == "-"
-    if !isInput { try requireFile(path) }
+    for path in paths where path != "-" { try requireFile(path) }
+    let files = paths.map { (path: $0 == "-" ? "/dev/stdin" : $0, name: Self.name(of: [$0])) }
     var options = reading.options
     options.models = models.compactMap { ConsistencyModel(resolving: $0) }
+    func isStopped() -> Bool { Interrupts.count > 0 || deadline.map { ContinuousClock.now >= $0 } ?? false }
     do {
-      return try RecordedHistory(reading: isInput ? "/dev/stdin" : path, name: name, options: options) {
-        Interrupts.count > 0 || deadline.map { ContinuousClock.now >= $0 } ?? false
-      }
+      return try files.count > 1
+        ? RecordedHistory(joining: files, name: name, options: options, isStopped: isStopped)
+        : RecordedHistory(reading: files[0].path, name: name, options: options, isStopped: isStopped)
     } catch {
       throw CommandError(.notASpecification, error.description)
     }

@@ -31,7 +31,7 @@ struct HistoryReadingOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Whether CSV cells are compared as they are written (text), or as values, so that 1.1 equals 1.10 (typed).",
+      "Whether values, such as CSV cells, are compared as they are written (text), or by their types, so that 1.1 equals 1.10 (typed).",
       valueName: "kind"))
   var cells: ReadingOptions.Cells?
 
@@ -43,7 +43,7 @@ struct HistoryReadingOptions: ParsableArguments {
     help: ArgumentHelp(
       """
       The name that the file uses for one of the fields \(Self.fieldNames), as in process=client. Use "none" if the \
-      file has no such field.
+      file has no such field. A duration can have a unit, as in duration=took:ms.
       """,
       valueName: "field=name"))
   var fields: [String] = []
@@ -70,13 +70,14 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     name: .customLong("error"), parsing: .singleValue,
     help: ArgumentHelp(
-      "How to interpret error messages that contain this text: \(Self.meanings).", valueName: "text=meaning"),
+      "How to interpret error messages and statuses that contain this text: \(Self.meanings).", valueName: "text=meaning"),
     transform: { text in
-      guard let sign = text.lastIndex(of: "="), let meaning = ErrorMeaning(rawValue: String(text[sign...].dropFirst()))
+      guard let sign = text.lastIndex(of: "="), case let meaning = String(text[sign...].dropFirst()),
+        ErrorMeaning(rawValue: meaning) != nil || meaning == ReadingOptions.success
       else { throw ValidationError("write TEXT=MEANING, where MEANING is one of \(Self.meanings)") }
       return (String(text[..<sign]), meaning)
     })
-  var errors: [(String, ErrorMeaning)] = []
+  var errors: [(String, String)] = []
 
   @Option(
     name: .customLong("allow"), parsing: .singleValue,
@@ -92,8 +93,9 @@ struct HistoryReadingOptions: ParsableArguments {
 
   private static let types =
     RecordedHistory.ObjectType.allCases.map(\.rawValue) + [RecordedHistory.Workload.uniqueIDs, .kafka].map(\.rawValue)
-  private static let meanings: String = ErrorMeaning.allCases.map(\.rawValue).joined(separator: ", ")
-  private static let fieldNames = ReadingOptions.Field.allCases.map(\.rawValue).joined(separator: ", ")
+  private static let meanings: String = (ErrorMeaning.allCases.map(\.rawValue) + [ReadingOptions.success]).joined(separator: ", ")
+  private static let roles: [String] = ReadingOptions.Field.allCases.map(\.rawValue) + ReadingOptions.Role.allCases.map(\.rawValue)
+  private static let fieldNames: String = roles.joined(separator: ", ")
 
   func validate() throws {
     if let type, !Self.types.contains(type) {
@@ -107,7 +109,7 @@ struct HistoryReadingOptions: ParsableArguments {
         "--keys \(keys): write pairs or none; to name the field that holds the key, use --field key=NAME")
     }
 
-    for text in fields where Self.halves(text).flatMap({ ReadingOptions.Field(rawValue: $0.left) }) == nil {
+    for text in fields where Self.halves(text).map({ Self.roles.contains($0.left) }) != true {
       throw ValidationError("--field \(text): write FIELD=NAME, where FIELD is one of \(Self.fieldNames)")
     }
     for name in acknowledged where !ReadingOptions.functionNames.contains(name) {
@@ -128,14 +130,12 @@ struct HistoryReadingOptions: ParsableArguments {
     options.cells = cells
     options.timeUnit = timeUnit
     options.keys = keys.flatMap { ReadingOptions.Keys(rawValue: $0) }
-    for (field, name) in fields.compactMap(Self.halves) {
-      options.fields[ReadingOptions.Field(rawValue: field)!] = name
-    }
+    for (role, name) in fields.compactMap(Self.halves) { options.setField(role, to: name) }
     for (name, function) in functions.compactMap(Self.halves) { options.functions[name] = function }
     options.ignored = Set(ignored.map { Self.name($0[...]) })
     options.allowsNegativeBalances = negativeBalances
     options.acknowledged = Set(acknowledged)
-    options.errors = errors.map { ($0, $1) }
+    for (text, meaning) in errors { options.setError(text, to: meaning) }
     options.allowedGaps = Set(allowedGaps)
     options.mayBeTruncated = truncated
     return options

@@ -4,7 +4,7 @@ import DistCheckRuntime
 /// The content of an array, a string or another value that does not fit into a state. The state holds only its number.
 ///
 /// The number is a hash of the content, so it does not depend on which thread or process met the value first. The pool
-/// compares whole contents, and stops the search if two of them get the same number. Contents are never released.
+/// compares whole contents, and stops the search if two of them get the same number. Only `PoolSweeper` frees them.
 @usableFromInline
 package struct PooledContent {
   @usableFromInline let header: UnsafePointer<ce_content>
@@ -62,6 +62,8 @@ package struct PooledContent {
     ce_copy_content(header, copy)
     return UnsafeRawPointer(copy)
   }
+
+  package func copy(to target: UnsafeMutableRawPointer) { ce_copy_content(header, target) }
 
   package var text: String {
     withBytes { String(decoding: UnsafeRawBufferPointer(start: $0, count: size), as: UTF8.self) }

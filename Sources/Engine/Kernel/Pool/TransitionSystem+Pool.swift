@@ -3,7 +3,7 @@ import Synchronization
 
 /// The memory that the searches of one system have added to the pool, which other searches in the process share.
 package final class PoolUsage: Sendable {
-  fileprivate let bytes: Atomic<Int> = Atomic(0)
+  private let bytes: Atomic<Int> = Atomic(0)
   /// Makes the calling thread forget the Swift values that it has built from pool entries. It must not be evaluating
   /// the specification.
   package let forgetDecodedValues: @Sendable () -> Void
@@ -12,6 +12,9 @@ package final class PoolUsage: Sendable {
     self.forgetDecodedValues = forgetDecodedValues
     _ = ce_take_added_bytes()
   }
+
+  /// All bytes that have been added so far. Freeing values does not lower this number.
+  var byteCount: Int { bytes.load(ordering: .relaxed) }
 
   package func collect() {
     let added = ce_take_added_bytes()
@@ -23,7 +26,7 @@ extension TransitionSystem {
   package var hasPooledValues: Bool { poolUsage != nil }
 
   /// The memory that this system's values take in the pool, in bytes.
-  package var poolBytes: Int { poolUsage?.bytes.load(ordering: .relaxed) ?? 0 }
+  package var poolBytes: Int { poolUsage?.byteCount ?? 0 }
 
   /// The first field whose values cannot be rebuilt in another process, such as a closure. Nil if there is none.
   package var fieldWithLocalValues: Layout.PooledField? {

@@ -10,6 +10,8 @@ package struct HiddenInputs {
     case reachable
     /// Only the run's `StepSample`.
     case visited
+    /// The same, and only `TakenInstances`.
+    case logged
     case traces([Trace])
     /// The run has failed, perhaps because of a random number or the clock. The test looks only for those two.
     case failure(Trace?)

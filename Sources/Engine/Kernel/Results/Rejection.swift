@@ -32,6 +32,8 @@ public struct Rejection {
     public var location: SourceLocation?
     /// The number of examined states in which this reason applies.
     public var states = 1
+    /// If there is no instance with the logged arguments, sentences that say which argument is to blame.
+    package var details: [String] = []
 
     package init(title: String, reason: Reason, location: SourceLocation? = nil) {
       self.title = title

@@ -47,7 +47,11 @@ public struct ActionTable {
   /// Whether an ordinal has the same arguments in every state, although `identity` gives them as bytes.
   package var hasFixedArguments: Bool = false
   /// Identifies the action's instances across states.
-  public var identity: InstanceIdentity
+  public var identity: InstanceIdentity { didSet { domains = nil } }
+  /// The collections that the parameters range over, if the ordinals are still those that the collections give.
+  package var domains: ParameterDomains?
+  /// The instances that a log has added to the action's own.
+  package var logged: LoggedInstances?
   /// Returns the reason why the action cannot be explored, or nil if it can.
   public var flaw: () -> String?
   /// The types of the action's parameters. Equal values of one type are identified by the same bytes in every action.

@@ -10,10 +10,12 @@ extension TransitionSystem {
     copy.actions = actions.map { action in
       var action = action
       let expand = action.expand
+      let domains = action.domains
       action.expand = { expand($0, $1, $2, $3) }
       if let isFair = action.isFair { action.isFair = { isFair($0, $1) } }
       if case .bytes(let parameters, let limit, let write) = action.identity {
         action.identity = .bytes(parameters: parameters, limit: limit) { write($0, $1, $2, $3) }
+        action.domains = domains
       }
       return action
     }

@@ -33,7 +33,7 @@ package struct Path: Equatable, Sendable {
     for (index, choice) in choices.enumerated() {
       if control?.pointee.isLeft ?? false { throw .stopped }
       guard system.actions.indices.contains(choice.action),
-        choice.ordinal < system.actions[choice.action].instanceCount(states.last!),
+        system.isLogged(choice) || choice.ordinal < system.actions[choice.action].instanceCount(states.last!),
         let next = scan.successor(of: states.last!, choice)
       else { throw .notEnabled(step: index + 1) }
       states.append(next)

@@ -9,7 +9,7 @@ import DistCheckSystem
 
 struct Program {
   let entries: [SpecificationProgram.Entry]
-  let logEntry: SpecificationProgram.LogEntry?
+  var logEntry: SpecificationProgram.LogEntry?
   let channel: EventChannel
 
   /// - Parameter world: Nil unless the search is distributed.
@@ -30,8 +30,8 @@ struct Program {
     case .sizes(let log):
       guard let logEntry else { throw .internalError("no log mapping was compiled with the specification") }
       channel.send(.sizes(try logEntry.sizes(for: log)))
-    case .verify(let subject, let request): try VerifyTask(mapped(subject), request).run()
-    case .drive(let subject, let request): try DriveTask(target: mapped(subject), request: request).run()
+    case .verify(let subject, let request): try VerifyTask(self, subject, request).run()
+    case .drive(let subject, let request): try DriveTask(self, subject, request).run()
     case .check(let subject, let request): try CheckTask(findWithFlatCode(subject), request.normalized, in: world).run()
     case .replay(let subject, let token): try ReplayTask(target: find(subject), text: token).run()
     case .serve(let subject, let path): try SpecificationServer(find(subject).system().named()).serve(path, channel)
@@ -93,7 +93,7 @@ struct Program {
   func mapped(_ subject: Request.Subject) throws(Event.Failure) -> Target {
     guard let logEntry else { return try find(subject) }
     let model = try evaluate("creating the specification for the mapping \(logEntry.name) failed") {
-      FixedClock.atStartingTime(logEntry.model)
+      FixedClock.atStartingTime { logEntry.model(logEntry.begun) }
     }.get()
     // Use the same size names as a check of this specification would, so that both see the same system.
     let name = model.specificationName

@@ -58,27 +58,34 @@ public enum SpecificationProgram {
   public struct LogEntry {
     var name: String
     var sizeNames: [String]
-    var pattern: () -> String?
+    var pattern: (_ file: String) -> String?
+    var readsSpanEvents: Bool
     var sizes: (LogPreview) throws -> [Int]
     var interpreter: () -> LogInterpreter
-    var model: () -> Model
+    /// The model of a mapping that has begun, or of a new one.
+    var model: (LogInterpreter?) -> Model
+    /// The mapping whose `begin` has set the constants.
+    var begun: LogInterpreter?
 
     @inlinable @inline(__always)
     public init<Mapping: ValueLogMapping>(_ type: Mapping.Type, name: String, sizeNames: [String]) {
       self.init(
-        name: name, sizeNames: sizeNames, pattern: { Mapping.pattern }, sizes: { try Mapping.sizes($0) },
-        interpreter: { MappedLog(Mapping()) }, model: { Model("log", Mapping().specification) })
+        name: name, sizeNames: sizeNames, pattern: { Mapping.pattern(for: $0) },
+        readsSpanEvents: Mapping.readsSpanEvents, sizes: { try Mapping.sizes($0) },
+        interpreter: { MappedLog(Mapping()) },
+        model: { Model("log", (($0 as? MappedLog<Mapping>)?.pristine ?? Mapping()).specification) })
     }
 
     @usableFromInline
     init(
-      name: String, sizeNames: [String], pattern: @escaping () -> String?,
+      name: String, sizeNames: [String], pattern: @escaping (String) -> String?, readsSpanEvents: Bool,
       sizes: @escaping (LogPreview) throws -> [Int], interpreter: @escaping () -> LogInterpreter,
-      model: @escaping () -> Model
+      model: @escaping (LogInterpreter?) -> Model
     ) {
       self.name = name
       self.sizeNames = sizeNames
       self.pattern = pattern
+      self.readsSpanEvents = readsSpanEvents
       self.sizes = sizes
       self.interpreter = interpreter
       self.model = model

@@ -20,15 +20,17 @@ extension CheckTask {
     result.facts.size?.advice.insert(growth.remark, at: 0)
   }
 
-  /// Says whether a stopped search would finish with network sets, if symmetry or temporal properties have ruled them
-  /// out.
-  func addAdviceOnNetworkSets(to result: inout CheckResult, _ checker: Checker) {
-    guard let reason = result.stopReason, [.timeout, .interrupt, .memory].contains(reason), result.facts.size != nil,
-      checker.mayFinishWithNetworkSets
-    else { return }
-    if reason != .memory { SideBudget.current.allow(.seconds(reason == .interrupt ? 1 : 3)) }
-    guard let trial = checker.tryNetworkSets(within: .seconds(5)) else { return }
+  /// Finds out whether a stopped search would finish with network sets, if symmetry or temporal properties have ruled
+  /// them out.
+  func tryNetworkSets(after result: CheckResult, _ checker: Checker) -> Checker.NetworkSetTrial? {
+    guard let reason = result.stopReason, [.timeout, .interrupt, .memory].contains(reason),
+      result.verdict == .inconclusive, !result.isComplete, result.distinctStates >= 1_000, checker.mayFinishWithNetworkSets
+    else { return nil }
+    if reason != .memory { SideBudget.current.allow(.seconds(reason == .interrupt ? 1 : 4)) }
+    return checker.tryNetworkSets(within: .seconds(5))
+  }
 
+  func addAdvice(on trial: Checker.NetworkSetTrial, to result: inout CheckResult) {
     let changes = [trial.checksSafetyOnly ? "with --safety" : nil, trial.dropsSymmetry ? "without symmetry" : nil]
     let time = formatted(seconds: trial.time / .seconds(1))
     let outcome =

@@ -196,6 +196,9 @@ struct CheckTask: ModelTask {
   }
 
   private func analyzeSize(of result: inout CheckResult, _ checker: Checker) {
+    // The trial comes first, because the other analyses may use all the time that is left.
+    let trial = tryNetworkSets(after: result, checker)
+
     // After a signal or a timeout the user is waiting, so the analysis gets little time. After any other bound it gets
     // its whole share, so that its result is reproducible.
     let isWaitedFor = [.timeout, .interrupt].contains(result.stopReason)
@@ -212,7 +215,7 @@ struct CheckTask: ModelTask {
       addGrowth(to: &result, within: .seconds(10))
     }
     result.facts.size?.suggestions = suggestions(for: checker)
-    addAdviceOnNetworkSets(to: &result, checker)
+    if let trial { addAdvice(on: trial, to: &result) }
   }
 
   /// Makes a long search send two things along with its progress, each once: a warning about a field that grows

@@ -9,12 +9,20 @@ struct DriveTask: ModelTask {
   let target: Target
   let request: Request.Driving
 
+  init(_ program: Program, _ subject: Request.Subject, _ request: Request.Driving) throws(Event.Failure) {
+    var program = program
+    let begun = request.command.isEmpty ? nil : try Self.interpreter(of: program)
+    program.logEntry?.begun = begun
+    target = try program.mapped(subject)
+    self.request = request
+  }
+
   func run() throws(Event.Failure) {
     var system = try target.system()
     guard !request.command.isEmpty else { return channel.send(.line(system.exampleRequests.description)) }
 
     let note = system.removeAddedCrashes(unlessNamedIn: request.options)
-    if let states = try interpreter()?.initialStates(system.layout) {
+    if let states = target.program.logEntry?.begun?.initialStates(system.layout) {
       system.initialStates = states.map { system.canonical($0) }
     }
 
@@ -30,7 +38,7 @@ struct DriveTask: ModelTask {
     campaign.onProgress = { channel.send(.line($0)) }
     if target.program.logEntry != nil {
       campaign.mapping = { () throws(Halt) in
-        do throws(Event.Failure) { return try interpreter()! } catch { throw .failed(error) }
+        do throws(Event.Failure) { return try Self.interpreter(of: target.program)! } catch { throw .failed(error) }
       }
     }
 
@@ -49,8 +57,8 @@ struct DriveTask: ModelTask {
   }
 
   /// The log mapping, ready for its first line. Its preview is empty, because no log exists yet.
-  private func interpreter() throws(Event.Failure) -> LogInterpreter? {
-    guard let entry = target.program.logEntry else { return nil }
+  private static func interpreter(of program: Program) throws(Event.Failure) -> LogInterpreter? {
+    guard let entry = program.logEntry else { return nil }
     let interpreter = entry.interpreter()
     let preview = LogPreview(
       configuration: LogConfiguration(records: []), isComplete: false, context: interpreter.context

@@ -1,4 +1,5 @@
 import CDistCheckEngine
+import DistCheckConformance
 import DistCheckExplanations
 import DistCheckKernel
 import DistCheckLanguage
@@ -13,10 +14,17 @@ struct VerifyTask: ModelTask {
   let request: Request.Verification
   private let system: TransitionSystem
 
-  init(_ target: Target, _ request: Request.Verification) throws(Event.Failure) {
-    self.target = target
+  init(_ program: Program, _ subject: Request.Subject, _ given: Request.Verification) throws(Event.Failure) {
+    var program = program
+    var request = given
+    if let entry = program.logEntry {
+      request.log = try entry.adapted(request.log)
+      let begun = try entry.begin(with: request.log)
+      program.logEntry?.begun = begun
+    }
+    target = try program.mapped(subject)
     self.request = request
-    system = try target.program.logEntry == nil ? target.system().named() : target.system()
+    system = try program.logEntry == nil ? target.system().named() : target.system()
   }
 
   func run() throws(Event.Failure) {
@@ -24,20 +32,15 @@ struct VerifyTask: ModelTask {
     if let guards = request.guards { return explain(guards) }
 
     let verified = target.sampling(system)
-    var hasBegun = false
+    var thresholds = VerificationThresholds()
+    thresholds.poolBytes = 8 << 20
+    var unused = entry?.begun
+    channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds, memory: request.memory)
     do {
       var report = try LogVerification.report(
-        of: verified, request, specification: specification, pattern: entry?.pattern()
-      ) {
-        let interpreter = entry?.interpreter() ?? NativeLog(system)
-        let preview = try request.log.preview(pattern: entry?.pattern(), context: interpreter.context)
-        let context = "\(entry?.name ?? "") failed before reading the first line"
-        try evaluate(context) { try interpreter.begin(preview) }.mapError(Event.Failure.reading).get()
-        if !hasBegun { channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds, memory: request.memory) }
-        hasBegun = true
-        return interpreter
-      }
-      report.notes += try target.refuseHiddenInputs(in: system, .visited, verified.sample)
+        of: verified, request, specification: specification, pattern: nil, thresholds: thresholds
+      ) { try unused.take() ?? entry?.begin(with: request.log) ?? NativeLog(system) }
+      report.notes += try target.refuseHiddenInputs(in: system, .logged, verified.sample)
       channel.send(.verified(Event.Verification(report)))
     } catch {
       switch error as? LogFailure {
@@ -71,8 +74,26 @@ struct VerifyTask: ModelTask {
 }
 
 extension SpecificationProgram.LogEntry {
+  /// The log, with the mapping's settings for reading its files.
+  fileprivate func adapted(_ given: Request.Log) throws(Event.Failure) -> Request.Log {
+    var log = given
+    log.readsSpanEvents = readsSpanEvents
+    let mapped = try evaluate("pattern(for:) of \(name) failed") { given.names.map(pattern) }.get()
+    log.choosePatterns(mapped: { mapped[given.names.firstIndex(of: $0)!] }, isStopped: { ce_interrupted() })
+    return log
+  }
+
+  /// A mapping that is ready for the first line.
+  fileprivate func begin(with log: Request.Log) throws(Event.Failure) -> LogInterpreter {
+    let interpreter = try evaluate("creating the mapping \(name) failed") { self.interpreter() }.get()
+    let preview = try log.preview(context: interpreter.context)
+    try evaluate("\(name) failed before reading the first line") { try interpreter.begin(preview) }
+      .mapError(Event.Failure.reading).get()
+    return interpreter
+  }
+
   func sizes(for log: Request.Log) throws(Event.Failure) -> [Int] {
-    let preview = try log.preview(pattern: pattern(), context: LogContext())
+    let preview = try adapted(log).preview(context: LogContext())
     let sizes = try evaluate("sizes(_:) of \(name) failed") { try self.sizes(preview) }.mapError(
       Event.Failure.reading
     ).get()
@@ -103,7 +124,7 @@ extension Event.Failure {
 
 extension Request.Log {
   /// The configuration and the lines, for a mapping that reads ahead.
-  fileprivate func preview(pattern: String?, context: LogContext) throws(Event.Failure) -> LogPreview {
+  fileprivate func preview(context: LogContext) throws(Event.Failure) -> LogPreview {
     do throws(LogError) {
       var records: [LogRecord] = []
       for path in configurations { records += try LogConfiguration.records(of: path, in: self, context) }
@@ -117,7 +138,7 @@ extension Request.Log {
           _ = try body(record.root)
           return
         }
-        for source in LogSource.all(of: self, pattern: pattern, keepsPipes: true, isStopped: { ce_interrupted() }) {
+        for source in LogSource.all(of: self, pattern: nil, keepsPipes: true, isStopped: { ce_interrupted() }) {
           guard try source.forEachRecord(in: record, body) else { return }
         }
       }

@@ -88,7 +88,7 @@ package final class FlatComparison {
     switch scope {
     case .traces(let traces): for trace in traces { try compare(along: trace) }
     case .failure(let trace?): try compare(along: trace)
-    case .failure, .reachable, .visited, .nothing: break
+    case .failure, .reachable, .visited, .logged, .nothing: break
     }
     for state in reference.system.initialStates.prefix(4) { try compareAll(in: state) }
     guard let contents = steps?.contents else { return }

@@ -56,6 +56,8 @@ final class HiddenInputCheck {
   private let declare: (() -> Model?)?
   /// False if the run may have started in a scenario's last state, or in one from a log mapping.
   private let startsWhereModelDoes: Bool
+  /// The only instances to test, of the actions that have many.
+  private let taken: TakenInstances?
   private var found: HiddenInputs = HiddenInputs()
 
   /// The limit of the test that is running.
@@ -63,10 +65,11 @@ final class HiddenInputCheck {
 
   init(
     _ model: Model, _ system: TransitionSystem, _ scope: HiddenInputs.Scope, _ budget: SideBudget,
-    declare: (() -> Model?)?
+    declare: (() -> Model?)?, taken: TakenInstances?
   ) {
     self.model = model
-    self.system = system
+    self.system = taken?.restricting(system) ?? system
+    self.taken = taken
     self.budget = budget
     startsWhereModelDoes = (scope.isReachable || scope.isFailure) && system.start == nil
 
@@ -123,7 +126,7 @@ final class HiddenInputCheck {
   var runsInitializers: Bool { declare != nil }
 
   func unverifiedCopy(_ change: (Model) -> Model = { $0 }) -> ModelCopy? {
-    ModelCopy(globals: globals) { (declare == nil ? model : declare?()?.withSettings(of: model)).map(change) }
+    ModelCopy(globals: globals, taken) { (declare == nil ? model : declare?()?.withSettings(of: model)).map(change) }
   }
 
   /// Sets the model up again, and compares its outline and its initial states with the model's.

@@ -20,9 +20,10 @@ extension Model {
     let tests = tests(of: system, scope, steps)
     var found = HiddenInputs()
     if !tests.isEmpty {
+      let taken: TakenInstances? = if case .logged = scope { TakenInstances(steps, of: system) } else { nil }
       found = SystemThread.withLargeStack {
         ValueCache.current.whileComparingCopies {
-          HiddenInputCheck(self, system, scope, budget, declare: declare)
+          HiddenInputCheck(self, system, scope, budget, declare: declare, taken: taken)
             .run(tests, on: scope, steps, stepLimit: stepLimit ?? HiddenInputCheck.stepLimit, flat: flat)
         }
       }

@@ -13,7 +13,7 @@ final class ModelCopy {
   /// Returns nil if the model cannot be lowered.
   ///
   /// - Parameter globals: The variables of which the copy has its own values.
-  init?(globals: GlobalVariables?, _ makeModel: () -> Model?) {
+  init?(globals: GlobalVariables?, _ taken: TakenInstances?, _ makeModel: () -> Model?) {
     let outer = globals?.contents ?? []
     if let globals { globals.contents = globals.first }
     let system = try? makeModel()?.lowered()
@@ -22,7 +22,7 @@ final class ModelCopy {
 
     guard let system else { return nil }
     self.globals = globals
-    digest = BehaviourDigest(system)
+    digest = BehaviourDigest(taken?.restricting(system) ?? system)
   }
 
   func run<Result>(_ body: (BehaviourDigest) -> Result) -> Result {

@@ -12,6 +12,11 @@ final class OrderCheck {
   /// Beside flat code, the test runs unoptimised, and the search is much shorter. A model that cannot be tested in all
   /// its states anyway then gets less.
   private var workLimit: Int { FlatCode.isLinked && !check.sample.isComplete ? 50_000 : 300_000 }
+  /// The states of a log can have tables with thousands of elements, which every round has to rebuild.
+  private enum Huge {
+    static var count: Int { 256 }
+    static var workLimit: Int { 1_000_000 }
+  }
   /// A table of eight elements needs about 40 rounds.
   private static var maxRounds: Int { 256 }
 
@@ -33,6 +38,8 @@ final class OrderCheck {
   private var hasSeenLargeTable: Bool = false
   private var firstStateWithTables: [UInt64]?
   private var work: Int = 0
+  /// The elements of the huge tables that have been rebuilt.
+  private var hugeWork: Int = 0
 
   /// - Parameter selection: The tables to reorder, or nil for all.
   init(_ check: HiddenInputCheck, _ selection: Reordering.Selection?) {
@@ -55,6 +62,7 @@ final class OrderCheck {
     var testedCount = 0
     try coverConstants()
     for (index, entry) in check.sample.entries.enumerated() where work < workLimit && !check.limit.isReached {
+      guard hugeWork < Huge.workLimit else { break }
       try test(state: index)
       if entry.isRare { work = min(work, workLimit / 2) }
       testedCount += 1
@@ -144,6 +152,7 @@ final class OrderCheck {
       coverage.add(tables)
       rounds += 1
       work += behaviour.hashes.count + behaviour.successors.count + tables.count
+      for table in tables where table.count > Huge.count { hugeWork += table.count }
       guard !tables.isEmpty else { continue }
 
       note(tables)

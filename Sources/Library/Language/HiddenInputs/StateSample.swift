@@ -38,7 +38,7 @@ struct StateSample {
   ) {
     switch scope {
     case .nothing: break
-    case .visited: add(steps, of: system, until: limit)
+    case .visited, .logged: add(steps, of: system, until: limit)
     case .traces(let traces): entries = traces.flatMap { Self.entries(along: $0, system) }
     case .failure(let trace):
       explore(system, stepLimit: stepLimit / 16, until: limit)

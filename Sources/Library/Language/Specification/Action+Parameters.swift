@@ -295,12 +295,22 @@ struct ValueIdentity<T> {
     return DistCheckLanguage.write(UInt64(withMemory(of: value) { ordinal($0) }), to: bytes)
   }
 
+  var size: Int { ordinal == nil ? MemoryLayout<T>.size : 8 }
+
+  /// The value that some bytes identify.
+  func read(_ bytes: UnsafeRawPointer) -> T {
+    guard ordinal != nil, let finite = T.self as? any Finite.Type else { return loadImage(bytes) }
+    return finite.value(Int(truncatingIfNeeded: bytes.loadUnaligned(as: UInt64.self)), as: T.self)
+  }
+
   /// Returns the number of bytes written, or -1 if the value is nil.
   @inlinable
   func write(_ value: T?, to bytes: UnsafeMutableRawPointer) -> Int { value.map { write($0, to: bytes) } ?? -1 }
 }
 
 extension Finite {
+  package static func value<P>(_ ordinal: Int, as _: P.Type) -> P { Self(uncheckedOrdinal: ordinal) as! P }
+
   package static var readOrdinal: (UnsafeRawPointer) -> Int {
     { $0.assumingMemoryBound(to: Self.self).pointee.ordinal }
   }

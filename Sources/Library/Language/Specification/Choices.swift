@@ -27,7 +27,15 @@ struct ConstantChoices<Element> {
   func parameter(period: Int) -> ChosenParameter {
     var parameter = ChosenParameter { _, ordinal in self[ordinal / period] }
     parameter.isConstant = true
+    let identity = ValueIdentity<Element>()
+    parameter.domain = .init(count: count, size: identity.size, substitute: count > 0 ? substitution(identity) : nil)
     return parameter
+  }
+
+  private func substitution(_ identity: ValueIdentity<Element>) -> ParameterDomains.Substitution {
+    let slot = UnsafeMutablePointer(mutating: first)
+    let own = slot.pointee
+    return { bytes in slot.pointee = bytes.map(identity.read) ?? own }
   }
 }
 
@@ -150,6 +158,8 @@ struct ChosenParameter {
   let write: (UnsafeRawPointer, Int, UnsafeMutableRawPointer) -> Int
   /// Whether the argument depends only on the ordinal.
   var isConstant: Bool = false
+  /// Set if the parameter's values are the same in every state.
+  var domain: ParameterDomains.Constant?
 
   /// - Parameter value: Returns the argument of an instance in a state, or nil if there is no such instance.
   @usableFromInline @inline(never)
@@ -163,7 +173,10 @@ struct ChosenParameter {
   /// The parameter that identifies the process that runs a line. There is no such parameter for a `Single` process.
   @usableFromInline @inline(never)
   static func process<Identity: Finite>(_: Identity.Type) -> [ChosenParameter] {
-    Identity.self == Single.self ? [] : [ChosenParameter { Identity(uncheckedOrdinal: $1 % Identity.count) }]
+    guard Identity.self != Single.self else { return [] }
+    var parameter = ChosenParameter { Identity(uncheckedOrdinal: $1 % Identity.count) }
+    parameter.domain = .init(count: Identity.count, size: 8, substitute: nil)
+    return [parameter]
   }
 
   fileprivate var flaw: String? {
@@ -190,6 +203,7 @@ extension ActionTable {
         parameters[index].write(state, ordinal, bytes)
       }, parameterTypes: parameters.map(\.type), flaw: { parameters.lazy.compactMap(\.flaw).first })
     hasFixedArguments = parameters.allSatisfy(\.isConstant)
+    if hasFixedArguments { domains = ParameterDomains(constants: parameters.compactMap(\.domain)) }
     self = markingCrashes(among: parameters)
   }
 }

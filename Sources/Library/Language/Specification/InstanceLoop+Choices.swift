@@ -20,12 +20,14 @@ extension InstanceLoop {
   ) -> ActionTable {
     let list = choiceLister(for: Elements.self)
     let isCollection = Elements.self is any Collection.Type && !(Elements.self is any Choosable.Type)
+    let lookup = ElementLookup()
     func choices(_ source: UnsafeRawPointer, _ owner: Int) -> [Elements.Element] {
-      sortedByContent(list(elements(source.assumingMemoryBound(to: State.self), owner)))
+      let all = elements(source.assumingMemoryBound(to: State.self), owner)
+      return lookup.isActive ? lookup.choices(among: all, list) : sortedByContent(list(all))
     }
     func count(_ all: [[Elements.Element]]) -> Int { instances(owners, all.reduce(0) { max($0, $1.count) }) }
     let chosen = describing { source, k in
-      guard isCollection else { return choices(source, k % owners).dropFirst(k / owners).first }
+      guard isCollection, !lookup.isActive else { return choices(source, k % owners).dropFirst(k / owners).first }
       return element(ofRank: k / owners, among: elements(source.assumingMemoryBound(to: State.self), k % owners))
     }
 
@@ -36,14 +38,19 @@ extension InstanceLoop {
         if isCollection && first == 0 && limit == .max && buffer.pointee.room > 0 {
           return exploreAll(source, buffer, owners: owners, elements, isEnabled, effect)
         }
-        let all = (0..<owners).map { choices(source, $0) }
+        // One instance needs only its owner's collection. A few others are listed too, so that the first instance
+        // reports their evaluation errors, as stored replay tokens expect.
+        let listed = limit == first &+ 1 && owners > 256 ? first % owners..<first % owners + 1 : 0..<owners
+        let all = listed.map { choices(source, $0) }
         return explore(
           source, buffer, first, limit, count: count(all),
           isEnabled: { s, k in
-            k / owners < all[k % owners].count && isEnabled(s, k % owners, all[k % owners][k / owners])
+            let own = all[k % owners - listed.lowerBound]
+            return k / owners < own.count && isEnabled(s, k % owners, own[k / owners])
           },
-          effect: { s, old, k in effect(s, old, k % owners, all[k % owners][k / owners]) })
+          effect: { s, old, k in effect(s, old, k % owners, all[k % owners - listed.lowerBound][k / owners]) })
       })
+    lookup.describe(&table, ownerParameters, chosen, elements, list)
     table.listsChoices = true
     return table
   }

@@ -104,7 +104,8 @@ extension ID: ExpressibleByIntegerLiteral {
 extension ID: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     guard (1...64).contains(size) else {
-      throw LayoutError("an ID type must have 1 to 64 identities, not \(size)")
+      let advice = size > 64 ? "; for request ids and other values of which there are many, use String or Int" : ""
+      throw LayoutError("an ID type must have 1 to 64 identities, not \(size)\(advice)")
     }
     var layout = Layout(
       typeName: "\(Self.self)", size: 1, stride: 1, kind: .ordinal((0..<size).map { .identity(name, $0) }),

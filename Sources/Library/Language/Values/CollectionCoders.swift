@@ -83,6 +83,20 @@ final class ArrayCoder<Element>: CollectionCoder<[Element]> {
       return encode(elements: first, count: elements.count, cache, mayBeDraft: mayBeDraft)
     }
   }
+
+  override func isLarge(_ value: UnsafeRawPointer) -> Bool {
+    value.assumingMemoryBound(to: [Element].self).pointee.count >= ContentEdit.leastCount
+  }
+
+  override func encode(
+    _ value: UnsafeRawPointer, changedFrom other: UnsafeRawPointer, _ content: PooledContent, _ cache: ValueCache
+  ) -> UInt64? {
+    value.assumingMemoryBound(to: [Element].self).pointee.withUnsafeBytes { new in
+      other.assumingMemoryBound(to: [Element].self).pointee.withUnsafeBytes { old in
+        ContentEdit.number(ofArray: new, changedFrom: old, content, codecs[0].unsafelyUnwrapped, cache)
+      }
+    }
+  }
 }
 
 /// Reads the elements of a set or a dictionary from its storage. `RepetitionTest` compares a sample of the results with
@@ -123,15 +137,56 @@ final class TableCoder<Values: Collection>: CollectionCoder<Values> {
     let codec = codecs[0].unsafelyUnwrapped
     let stride = codec.stride
     return withScratch(storage.count * stride) { copies in
-      storage.forEachBucket(isSet: isSet) { bucket, position in
-        let copy = copies + position &* stride
-        copy.copyMemory(from: storage.keys + bucket &* key.stride, byteCount: key.size)
-        if !isSet {
-          (copy + valueOffset).copyMemory(from: storage.values + bucket &* value.stride, byteCount: value.size)
-        }
-      }
+      storage.forEachBucket(isSet: isSet) { bucket, position in copy(bucket, of: storage, to: copies + position &* stride) }
       return codec.number(overwriting: copies, count: storage.count, isSorted: true, cache, mayBeDraft: mayBeDraft)
     }
+  }
+
+  @inline(__always)
+  private func copy(_ bucket: Int, of storage: TableStorage, to element: UnsafeMutableRawPointer) {
+    element.copyMemory(from: storage.keys + bucket &* key.stride, byteCount: key.size)
+    if !isSet {
+      (element + valueOffset).copyMemory(from: storage.values + bucket &* value.stride, byteCount: value.size)
+    }
+  }
+
+  override func isLarge(_ table: UnsafeRawPointer) -> Bool {
+    isReadable && TableStorage(at: table.load(as: UnsafeRawPointer.self)).count >= ContentEdit.leastCount
+  }
+
+  /// Swift copies a table bucket by bucket before it changes it, so few buckets differ from those of the original.
+  override func encode(
+    _ table: UnsafeRawPointer, changedFrom other: UnsafeRawPointer, _ content: PooledContent, _ cache: ValueCache
+  ) -> UInt64? {
+    let new = TableStorage(at: table.load(as: UnsafeRawPointer.self))
+    let old = TableStorage(at: other.load(as: UnsafeRawPointer.self))
+    guard new.bucketCount == old.bucketCount else { return nil }
+
+    let codec = codecs[0].unsafelyUnwrapped
+    func image(_ bucket: Int, of storage: TableStorage) -> [UInt8] {
+      withScratch(codec.stride) { element in
+        copy(bucket, of: storage, to: element)
+        codec.encodeInPlace(element, count: 1, cache)
+        return Array(UnsafeRawBufferPointer(start: element, count: codec.stride))
+      }
+    }
+
+    var edit = ContentEdit()
+    for word in 0..<new.bucketCount / 64 {
+      let isNew = new.bitmap(isSet: isSet)[word]
+      let isOld = old.bitmap(isSet: isSet)[word]
+      var differing = isNew ^ isOld | ContentEdit.differences(isNew & isOld, 64 * word, new.keys, old.keys, key)
+      if !isSet { differing |= ContentEdit.differences(isNew & isOld, 64 * word, new.values, old.values, value) }
+      while differing != 0 {
+        let bit = differing.trailingZeroBitCount
+        differing &= differing - 1
+        edit.replace(
+          isOld >> bit & 1 == 1 ? image(64 * word + bit, of: old) : nil,
+          with: isNew >> bit & 1 == 1 ? image(64 * word + bit, of: new) : nil)
+        if edit.isTooLong { return nil }
+      }
+    }
+    return edit.number(appliedTo: content, stride: codec.stride)
   }
 }
 

@@ -209,6 +209,12 @@ struct StateBridge {
         if isFlat { return flat.evaluate(image) { write($0, ordinal, parameter, bytes) } }
         return flat.codec.withValue(of: image) { write($0, ordinal, parameter, bytes) }
       }
+      if !isFlat, let ranks = action.domains?.chosen?.ranks {
+        adapted.domains = action.domains
+        adapted.domains?.chosen?.ranks = { image, owner, argument, limit in
+          codec.withValue(of: image) { ranks($0, owner, argument, limit) }
+        }
+      }
     }
     return adapted
   }

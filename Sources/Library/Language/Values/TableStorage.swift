@@ -8,6 +8,8 @@ struct TableStorage {
 
   var count: Int { object.load(fromByteOffset: 16, as: Int.self) }
 
+  var bucketCount: Int { 1 << Int(object.load(fromByteOffset: 32, as: Int8.self)) }
+
   var seed: Int {
     get { object.load(fromByteOffset: 40, as: Int.self) }
     nonmutating set { object.storeBytes(of: newValue, toByteOffset: 40, as: Int.self) }

@@ -7,7 +7,7 @@ import DistCheckSystem
 ///
 /// Each thread has its own values, because threads that share an array contend for its reference count. Values are
 /// always built from their contents, so it does not matter which of several equal values was encoded first, or how that
-/// value was constructed.
+/// value was constructed. The only exception is in `followingLargeValues`.
 ///
 /// The cache keeps a reference to each value, so Swift copies the value's storage before it writes to it. A value that
 /// has the same bytes as a cached one therefore has the same content. `RepetitionTest` tests this on a sample.
@@ -33,6 +33,9 @@ struct ValueCache {
     var acceptsConstants: Bool = false
     var flat: UnsafeMutablePointer<FlatCache>?
     let plainTypes: FlatList<PlainType> = FlatList()
+    var followsLargeValues: Bool = false
+    /// The entries of the large collections that were encoded last, with the latest at the end.
+    let largeValues: FlatList<UnsafeMutableRawPointer> = FlatList()
   }
 
   private let storage: UnsafeMutablePointer<Storage>
@@ -58,6 +61,7 @@ struct ValueCache {
       cache.storage.pointee.flat?.deallocate()
       for type in cache.storage.pointee.plainTypes.elements { type.deallocate() }
       cache.storage.pointee.plainTypes.deallocate()
+      cache.storage.pointee.largeValues.deallocate()
       cache.storage.deallocate()
     }
   }
@@ -176,12 +180,15 @@ struct ValueCache {
   func value(_ number: UInt64, _ coder: ValueCoder.Handle, at offset: Int, in codec: ImageCodec) -> UnsafeRawPointer {
     if storage.pointee.reordering != nil, let own = reorderedValue(number, coder, at: offset, in: codec) { return own }
 
-    let key = mix(number, UnsafeRawPointer(coder).word)
-    let known = storage.pointee.byNumber.find(key) {
+    return UnsafeRawPointer(entry(number, coder) ?? build(number, coder)) + Entry.valueOffset
+  }
+
+  @inline(__always)
+  private func entry(_ number: UInt64, _ coder: ValueCoder.Handle) -> UnsafeMutableRawPointer? {
+    storage.pointee.byNumber.find(mix(number, UnsafeRawPointer(coder).word)) {
       let entry = $0.load(as: Entry.self)
       return entry.number == number && entry.coder == coder
     }
-    return UnsafeRawPointer(known ?? build(number, coder, key: key)) + Entry.valueOffset
   }
 
   @inline(never)
@@ -193,14 +200,22 @@ struct ValueCache {
   }
 
   @inline(never)
-  private func build(_ number: UInt64, _ coder: ValueCoder.Handle, key: UInt64) -> UnsafeMutableRawPointer {
+  private func build(_ number: UInt64, _ coder: ValueCoder.Handle) -> UnsafeMutableRawPointer {
+    addEntry(number, coder) { decode(number, coder, to: $0) }
+  }
+
+  @inline(__always)
+  private func addEntry(
+    _ number: UInt64, _ coder: ValueCoder.Handle,
+    _ initialize: (UnsafeMutableRawPointer) -> (contentSize: Int, isPlaceholder: Bool)
+  ) -> UnsafeMutableRawPointer {
     let size = coder.pointee.witnesses.size
     let entry: UnsafeMutableRawPointer = ce_allocate_cached(Entry.valueOffset + (size + 15) & ~15)
     let value = entry + Entry.valueOffset
     entry.initializeMemory(as: Entry.self, to: Entry(coder: coder, number: number))
-    let (contentSize, isPlaceholder) = decode(number, coder, to: value)
+    let (contentSize, isPlaceholder) = initialize(value)
 
-    storage.pointee.byNumber.insert(entry, hash: key)
+    storage.pointee.byNumber.insert(entry, hash: mix(number, UnsafeRawPointer(coder).word))
     if !isPlaceholder && !coder.pointee.isFlat {
       storage.pointee.byBytes.insert(entry, hash: Self.hashOfBytes(value, coder))
     }
@@ -234,6 +249,7 @@ struct ValueCache {
       $0.load(as: Entry.self).coder == coder && Self.areSame($0 + Entry.valueOffset, value, coder)
     }?.load(as: Entry.self).number
     if let known, !isCareful { return known }
+    if storage.pointee.followsLargeValues, !isCareful, let number = number(ofLarge: value, coder) { return number }
 
     return coder.pointee.coder._withUnsafeGuaranteedRef { coder in
       let number = isInState ? coder.encode(fieldOfState: value, self) : coder.encode(value, self)
@@ -287,6 +303,7 @@ struct ValueCache {
   @inline(never)
   private func removeAll() {
     storage.pointee.flat?.pointee.removeAll()
+    storage.pointee.largeValues.removeAll()
     destroyValues()
     storage.pointee.byNumber = PointerTable()
     storage.pointee.byBytes = PointerTable()
@@ -301,6 +318,59 @@ struct ValueCache {
     ce_free_cached()
     storage.pointee.byNumber.deallocate()
     storage.pointee.byBytes.deallocate()
+  }
+}
+
+// MARK: Large values
+
+/// Runs code that follows long behaviours on this thread, in which a collection may grow with every step.
+///
+/// A large collection is then encoded by its differences from an earlier one, and is cached as it is instead of being
+/// built again. `RepetitionTest` compares a sample of the results with those of encoding it in full.
+package func followingLargeValues<Result, Failure>(_ body: () throws(Failure) -> Result) throws(Failure) -> Result {
+  let cache = ValueCache.current
+  let wasFollowing = cache.followsLargeValues
+  cache.followsLargeValues = true
+  defer { cache.followsLargeValues = wasFollowing }
+  return try body()
+}
+
+extension ValueCache {
+  /// The number of large collections that can change independently, and still be encoded by their differences.
+  private static var maxLargeValues: Int { 64 }
+
+  fileprivate var followsLargeValues: Bool {
+    get { storage.pointee.followsLargeValues }
+    nonmutating set { storage.pointee.followsLargeValues = newValue }
+  }
+
+  /// Returns nil unless the value is a large collection that can be cached as it is.
+  @inline(never)
+  private func number(ofLarge value: UnsafeRawPointer, _ handle: ValueCoder.Handle) -> UInt64? {
+    let coder = handle.pointee.coder.takeUnretainedValue()
+    guard storage.pointee.reordering == nil, coder.isLarge(value), coder.survivesEncoding else { return nil }
+
+    // An element may be a large collection too, and so change the list.
+    let earlier = storage.pointee.largeValues.elements.filter { $0.load(as: Entry.self).coder == handle }
+    var number: UInt64?
+    let replaced = earlier.last { other in
+      let content = PooledContent(number: other.load(as: Entry.self).number)
+      number = content.flatMap { coder.encode(value, changedFrom: other + Entry.valueOffset, $0, self) }
+      return number != nil
+    }
+
+    let own = number ?? coder.encode(value, self)
+    let entry =
+      entry(own, handle)
+      ?? addEntry(own, handle) { copy in
+        handle.pointee.witnesses.initialize(copy, withCopyOf: value)
+        return (PooledContent(number: own)?.size ?? 0, false)
+      }
+    let list = storage.pointee.largeValues
+    let kept = list.elements.filter { $0 != replaced && $0 != entry }.suffix(Self.maxLargeValues - 1)
+    list.removeAll()
+    for other in kept + [entry] { list.append(other) }
+    return own
   }
 }
 

@@ -28,6 +28,8 @@ class ValueCoder {
   private let example: Atomic<UInt64> = Atomic(0)
   /// The result of `mayHoldHashTables` is computed on demand, because types can be recursive. It is -1 until then.
   private let holdsHashTables: Atomic<Int> = Atomic(-1)
+  /// The same for `survivesEncoding`.
+  private let survives: Atomic<Int> = Atomic(-1)
 
   init(_ type: Any.Type, _ form: PooledType.Form) {
     self.type = type
@@ -57,6 +59,14 @@ class ValueCoder {
     preconditionFailure("a subclass of ValueCoder must override this method")
   }
 
+  /// Whether the value is a collection with so many elements that `encode(_:changedFrom:_:_:)` may pay.
+  func isLarge(_ value: UnsafeRawPointer) -> Bool { false }
+
+  /// Encodes a large collection, given another one and its content. Returns nil if the two have little in common.
+  func encode(_ value: UnsafeRawPointer, changedFrom other: UnsafeRawPointer, _ content: PooledContent, _ cache: ValueCache)
+    -> UInt64?
+  { nil }
+
   /// The assumption that a verdict makes about such values. Reports print it after the field's name.
   var assumption: String? { nil }
 
@@ -66,6 +76,20 @@ class ValueCoder {
       pooled.form.mayBeHashTable || pooled.tags.compactMap(pooled.element).contains(where: \.mayHoldHashTables)
     holdsHashTables.store(holds ? 1 : 0, ordering: .relaxed)
     return holds
+  }
+
+  /// Whether decoding gives the very value that was encoded, apart from the order of its sets and dictionaries.
+  final var survivesEncoding: Bool {
+    if case let known = survives.load(ordering: .relaxed), known >= 0 { return known == 1 }
+    let types: [PooledType] = [pooled] + pooled.tags.compactMap(pooled.element).flatMap { $0.pooledTypes.map(\.type) }
+    let result = types.allSatisfy { type in
+      switch type.form {
+      case .text, .sequence, .set, .dictionary, .cases: ValueCoder.of(type).assumption == nil
+      case .wrapper, .object, .existential, .opaque, .ignored: false
+      }
+    }
+    survives.store(result ? 1 : 0, ordering: .relaxed)
+    return result
   }
 
   // MARK: Preparation

@@ -27,7 +27,7 @@ final class CommutationTrials {
   /// For each process, the bits of the state that its events have changed.
   @exclusivity(unchecked) private var changes: [UInt64]
   /// Sample states from just before and just after each state bit first changed.
-  private var samples: [[UInt64]] = []
+  private(set) var samples: [[UInt64]] = []
 
   /// The state in which a trial starts, and the states that the event leads to from there.
   private let beforeEvent: StateSet

@@ -203,9 +203,11 @@ package final class ConcurrentEvents {
     }
 
     if time < process.latestTime - skew {
+      let step = process.latestTime - time
       throw event.error(
         "time runs backwards by more than the skew of \(skew): this line's timestamp is "
-          + "\(((process.latestTime - time) * 1e6).rounded() / 1e6) less than that of an earlier line"
+          + "\((step * 1e6).rounded() / 1e6) less than that of an earlier line; "
+          + adviceOnSkew(admitting: max(step, largestLaterStepBack()))
       )
     }
 
@@ -216,6 +218,20 @@ package final class ConcurrentEvents {
       guard earlier.earliest > time else { break }
       earlier.earliest = time
     }
+  }
+
+  /// Reads the rest of the logs, so that one correction of the skew is enough.
+  private func largestLaterStepBack() -> Double {
+    var latest = Dictionary(uniqueKeysWithValues: processes.map { ($0.name, $0.latestTime) })
+    var largest: Double = 0
+    for source in sources where !source.isFinished {
+      while let event = try? source.next() {
+        guard let time = event.time else { continue }
+        largest = max(largest, latest[event.processName, default: time] - time)
+        latest[event.processName] = max(latest[event.processName, default: time], time)
+      }
+    }
+    return largest
   }
 
   private func addClock(_ event: LoggedEvent, to process: Process, name: Int) throws {

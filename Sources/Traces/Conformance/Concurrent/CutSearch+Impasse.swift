@@ -87,7 +87,7 @@ extension CutSearch {
       var after = cut
       after[event.process] += 1
       // Try two repairs, and see how far each gets: replace the line with an arbitrary step, or remove the line.
-      for lines in [[Observation()], []] {
+      for lines in [[Observation.guess], []] {
         let reached = advance(toward: goal, from: tracker.current, following: lines, at: after) ?? cut
         let score = (
           hints.isEmpty ? 0 : 1, stuck.indices.count { reached[$0] >= stuck[$0] },

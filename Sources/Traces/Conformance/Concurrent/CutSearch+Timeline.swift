@@ -31,6 +31,9 @@ extension CutSearch {
   /// Whether the longest matching behaviour includes an event.
   private func isPassed(_ event: LoggedEvent) -> Bool { event.index < bestCut[event.process] }
 
+  /// For each process that has one, the first event after the longest matching behaviour.
+  package var nextEvents: [LoggedEvent] { zip(events.processes, bestCut).compactMap { $0[Int($1)] } }
+
   package var eventsLeft: [LoggedEvent] { events.processes.flatMap(\.events).filter { !isPassed($0) } }
 
   /// For each process, its last few events in the longest matching behaviour, followed by its first unmatched event.

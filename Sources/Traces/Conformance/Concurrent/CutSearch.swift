@@ -6,7 +6,7 @@ import DistCheckKernel
 /// holds the nodes whose cuts have the same number of events. The search takes the first event that matches, and
 /// backtracks to the other events only when it is stuck. It *settles* the levels that it has left far behind, by
 /// expanding their remaining nodes and then freeing them. So memory use depends on how many events are concurrent, not
-/// on the length of the log.
+/// on the length of the log. Most logs fit without those nodes, so a *hasty* search frees them without expanding them.
 ///
 /// If an event commutes with all events that can come before it, one order is enough (see `CommutationTrials`). Before
 /// the search gives up, it spends a limited amount of work on the orders that it skipped for that reason.
@@ -17,6 +17,8 @@ package final class CutSearch {
     case stuck
     case tooMany
     case stopped
+    /// A hasty search has got stuck, and may need the nodes that it has dropped.
+    case needsCare
   }
 
   final class Level {
@@ -44,6 +46,7 @@ package final class CutSearch {
   private let thresholds: VerificationThresholds
   private let isBreadthFirst: Bool
   private let usesTrials: Bool
+  private let isHasty: Bool
   let stateWords: Int
   private let cutWords: Int
   private let limit: Int
@@ -93,13 +96,14 @@ package final class CutSearch {
   /// `tracker` must hold the states in which the log begins.
   package init(
     _ tracker: LogTracker, _ events: ConcurrentEvents, _ thresholds: VerificationThresholds, isBreadthFirst: Bool,
-    usesTrials: Bool
+    usesTrials: Bool, isHasty: Bool
   ) {
     self.tracker = tracker
     self.events = events
     self.thresholds = thresholds
     self.isBreadthFirst = isBreadthFirst
     self.usesTrials = usesTrials
+    self.isHasty = isHasty
     trials = CommutationTrials(tracker, events, thresholds)
     stateWords = tracker.system.layout.words
     cutWords = events.capacity / 2 + 1
@@ -128,6 +132,11 @@ package final class CutSearch {
   // MARK: The search
 
   package func run() throws -> Outcome {
+    let outcome = try search()
+    return isHasty && isTruncated && (outcome == .stuck || outcome == .tooMany) ? .needsCare : outcome
+  }
+
+  private func search() throws -> Outcome {
     tracker.matcher.sequence = .firstParameterFirst
     defer { tracker.matcher.sequence = .ordinals }
     var round = 0
@@ -135,7 +144,9 @@ package final class CutSearch {
       round &+= 1
       if round & 63 == 0 && tracker.isStopped { return .stopped }
       if let halt { return halt }
-      if tracker.history.isFull { tracker.history.collect([tracker.current] + levels[offset...].map(\.nodes)) }
+      if tracker.history.isFull { tracker.collectHistory(keeping: [tracker.current] + levels[offset...].map(\.nodes)) }
+      if tracker.sweeper?.isDue == true, goal == nil { sweep() }
+      if isHasty, isTruncated, added.all - added.atProgress > thresholds.haste { return .needsCare }
 
       if let end = confirmationEnd, added.all > end || nodeCount > limit / 2 {
         isReduced = true
@@ -168,7 +179,7 @@ package final class CutSearch {
       if isBreadthFirst && nodeCount > limit { return halt = .tooMany }
       // Limit the work spent on old levels. Expanding them is needed only to prove a rejection, and should not delay a
       // valid log.
-      if isBreadthFirst || !isTruncated && nodeCount <= limit && added.settling <= 2 * limit + 16 * deepest {
+      if isBreadthFirst || !isHasty && !isTruncated && nodeCount <= limit && added.settling <= 2 * limit + 16 * deepest {
         let before = added.all
         try expand(at: lowest, isSettling: true)
         return added.settling += added.all - before
@@ -192,6 +203,12 @@ package final class CutSearch {
       levels.removeFirst(offset)
       offset = 0
     }
+  }
+
+  private func sweep() {
+    var states = Array(trials.samples.joined())
+    for level in levels[offset...] { states += level.nodes.allWords }
+    tracker.sweep(keeping: states, events.processes.flatMap { $0.events.map(\.observation) })
   }
 
   private func releaseEvents(before level: Level) {

@@ -69,3 +69,12 @@ package struct ImpossibleOrder: Error {
 package struct NeedsWholeLog: Error {
   package init() {}
 }
+
+/// Names a skew with two significant digits that lets timestamps go back by a step, despite rounding errors.
+package func adviceOnSkew(admitting step: Double) -> String {
+  var microseconds = min(step * 1e6, 1e30).rounded() + 1
+  var unit: Double = 1
+  while microseconds > 100 * unit { unit *= 10 }
+  microseconds = (microseconds / unit).rounded(.up) * unit
+  return "set the mapping's `order` to .partial(skew: \(microseconds / 1e6)) to admit all steps back in time"
+}

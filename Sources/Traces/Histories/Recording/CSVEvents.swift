@@ -107,7 +107,7 @@ struct CSVEvents {
   private func isCut(_ row: CSVRow) -> Bool {
     func lacks(_ field: ReadingOptions.Field) -> Bool { table.columns[field].map { $0 >= row.cells.count } ?? false }
 
-    let isInvocation = table.hasRecords || row.word(table.anchor)?.lowercased() == "invoke"
+    let isInvocation = table.hasRecords || table.type(of: row) == "invoke"
     if lacks(.process) || lacks(.time) || isInvocation && (lacks(.f) || lacks(.key)) { return true }
     guard let function = row.word(table.columns[.f]), lacks(.value) || table.columns[.f] == row.cells.count - 1 else {
       return false

@@ -19,6 +19,8 @@ struct CSVTable {
   }
 
   let header: CSV
+  /// The names of the columns as the reader knows them, in the form of `RecordLayout.plain(_:)`.
+  let standardNames: [String]
   let options: ReadingOptions
   let columns: [ReadingOptions.Field: Int]
   /// The column that distinguishes events from unrelated text: the event type, or else the call time.
@@ -37,11 +39,11 @@ struct CSVTable {
   /// Returns nil unless the line is the CSV header of a history, rather than a title or a comment.
   init?(header line: UnsafeRawBufferPointer, _ options: ReadingOptions) {
     guard let header = CSV(header: Array(line), allowsOneColumn: false) else { return nil }
-    let names = header.names.map(RecordLayout.plain)
+    let names = header.names.map { RecordLayout.plain(options.layout.standardName(of: $0)) }
     var columns: [ReadingOptions.Field: Int] = [:]
     for field in ReadingOptions.Field.allCases {
       let name = options.fields[field] ?? field.rawValue
-      columns[field] = header.names.firstIndex(of: name) ?? names.firstIndex(of: RecordLayout.plain(name))
+      columns[field] = header.names.firstIndex { $0 == name && options.layout.roles[$0] == nil } ?? names.firstIndex(of: RecordLayout.plain(name))
     }
     columns[.f] = columns[.f] ?? names.firstIndex(where: ["op", "operation", "method", "kind"].contains)
 
@@ -52,6 +54,7 @@ struct CSVTable {
     }
 
     self.header = header
+    standardNames = names
     self.options = options
     self.anchor = anchor
     self.columns = columns
@@ -110,10 +113,21 @@ struct CSVTable {
 
   static let types: Set<String> = ["invoke", "ok", "fail", "info"]
 
-  func isEvent(_ row: CSVRow) -> Bool {
-    if let type = row.word(columns[.type]), Self.types.contains(type) || Self.types.contains(type.lowercased()) {
-      return true
+  /// The type of an event in lower case, and in the standard words if the layout has others.
+  func type(of row: CSVRow) -> String? {
+    guard let word = row.word(columns[.type]) else { return nil }
+    guard options.layout.translatesWords else { return Self.types.contains(word) ? word : word.lowercased() }
+    return switch OutcomeWords.eventType(word, options) {
+    case .invoke: "invoke"
+    case .outcome(.ok), .unstated: "ok"
+    case .outcome(.failed): "fail"
+    case .outcome(.unknown): "info"
+    case nil: word
     }
+  }
+
+  func isEvent(_ row: CSVRow) -> Bool {
+    if let type = type(of: row), Self.types.contains(type) { return true }
     guard hasRecords, row.cells.count > 2, let time = row.word(anchor) else { return false }
     return time.first?.isNumber == true && row.cells.count >= header.names.count - 2 || Double(time) != nil
   }

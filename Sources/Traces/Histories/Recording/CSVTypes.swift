@@ -44,7 +44,7 @@ struct CSVTypes {
   }
 
   private mutating func assignColumns() {
-    let names = table.header.names.map(RecordLayout.plain)
+    let names = table.standardNames
     for (column, name) in names.enumerated() {
       if ["value", "val", "arg", "input", "output", "result"].contains(name) { groups[column] = .values }
       if ["output", "result"].contains(name) { outputs.insert(column) }
@@ -94,7 +94,7 @@ struct CSVTypes {
 
   /// Whether a cell may hold an acknowledgement or an error, instead of the operation's value.
   private func isReply(_ row: CSVRow, in column: Int, _ function: Function?) -> Bool {
-    let type = table.hasRecords ? nil : row.word(table.anchor)?.lowercased()
+    let type = table.hasRecords ? nil : table.type(of: row)
     let isCall = type.map { $0 == "invoke" } ?? !outputs.contains(column)
     return type == "fail" || type == "info" || !isCall && function?.returnsValue == false
   }
@@ -147,7 +147,7 @@ struct CSVTypes {
     _ body: (Int, CellColumn.Cell, CellColumn.Role, inout CSVTypes) throws(JSONText.Failure) -> Void
   ) throws(LogError) {
     let function = function(of: row)
-    let type = table.hasRecords ? nil : row.word(table.anchor)?.lowercased()
+    let type = table.hasRecords ? nil : table.type(of: row)
     let hasBareCell = row.cells.contains { !$0.isQuoted && !$0.range.isEmpty }
 
     do throws(JSONText.Failure) {

@@ -21,6 +21,22 @@ struct EventTime {
     ticks = Int128(date.wholeSeconds) * Self.unit + Int128(date.attoseconds)
     isDate = true
   }
+
+  init?(_ text: String) {
+    var buffer = EventBuffer()
+    buffer.append(string: text)
+    guard let time = buffer.withText({ EventTime(0, $0) }) else { return nil }
+    self = time
+  }
+
+  /// The unit of a date, or of a Unix timestamp of this century, which shows it by its size.
+  var impliedUnit: ReadingOptions.TimeUnit? {
+    isDate
+      ? .seconds
+      : ReadingOptions.TimeUnit.allCases.first {
+        (1_000_000_000..<4_000_000_000).contains(ticks / (Self.unit * (1_000_000_000 / $0.nanoseconds)))
+      }
+  }
 }
 
 /// Collects the timestamps of a history's events. The checks use the order of the events in the file. Timestamps serve

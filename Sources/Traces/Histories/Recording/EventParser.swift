@@ -21,10 +21,20 @@ struct EventParser {
   private var edn = EDNText()
 
   var isStopped: () -> Bool = { false }
+  /// If it is set, the items are only added to it.
+  var sample: FieldSample?
+  private var translator: ItemTranslator
+  /// The collected events, if several files form the history.
+  private var joined: JoinedEvents?
+  /// The last line of each of the files that have ended.
+  var fileEnds: [Int] = []
 
   init(builder: HistoryBuilder) {
     self.builder = builder
-    shape = EventShape(fields: Array(builder.options.fields.values))
+    let options = builder.options
+    shape = EventShape(fields: Array(options.fields.values) + options.layout.roles.keys)
+    translator = ItemTranslator(file: builder.file, options)
+    joined = options.isJoined ? JoinedEvents() : nil
   }
 
   mutating func take(_ event: ArraySlice<UInt8>, _ line: Int, isJSON: Bool) throws(LogError) {
@@ -116,22 +126,64 @@ struct EventParser {
     }
     if isFirst, try DbcopDocument(event)?.read(into: &builder, isCutOff: isRepaired) != nil { return isFirst = false }
     if isRepaired { return }
+    if isFirst, let list = event.wrappedItems(shape, builder.options) { return try add(elementsOf: list, in: event) }
 
+    if sample != nil {
+      sample?.add(event)
+      return noteFirst(event)
+    }
+    guard try translator.translate(event) else { return try add(event, original: event) }
+    let translation = translator.buffer
+    try translation.withText(line: event.line) { translated throws(LogError) in try add(translated, original: event) }
+  }
+
+  private mutating func add(elementsOf list: EventText.Value, in document: EventText) throws(LogError) {
+    var item = EventBuffer()
+    var position = (offset: 0, line: document.line)
+    builder.isStrict = false
+    for element in document.elements(list) {
+      let start = Int(document.tokens[element].start)
+      position = (start, position.line + document.bytes[position.offset..<start].count { $0 == 10 })
+      item.removeAll()
+      item.append(element, of: document)
+      try item.withText(line: position.line) { item throws(LogError) in try add(item) }
+    }
+  }
+
+  /// - Parameter original: The item as the file has it.
+  private mutating func add(_ event: EventText, original: EventText) throws(LogError) {
     if isFirst { records = OperationRecords(first: event, &builder) }
     if let isRecord = try records?.take(event, builder) {
       guard isRecord else { return skipForeignLine(event.line) }
-      noteFirst(event)
+      noteFirst(original)
       builder.latestOperationLine = event.line
       return builder.countCollectedItem()
     }
 
     let fields = try builder.fields(event)
     if let fields, isForeign(event, fields) {
-      if !isFirst, shape.hasSameFields(as: event) { throw builder.error(HistoryBuilder.noType, event.line) }
-      builder.skipped.refusal = builder.skipped.refusal ?? builder.error(HistoryBuilder.noType, event.line)
+      if !isFirst, shape.hasSameFields(as: original) { throw builder.error(builder.noType, event.line) }
+      builder.skipped.refusal = builder.skipped.refusal ?? builder.error(builder.noType, event.line)
       return skipForeignLine(event.line)
     }
-    noteFirst(event)
+    noteFirst(original)
+
+    guard joined != nil, let fields else { return try add(event, fields) }
+    try joined?.add(event, fields, ofFile: fileEnds.count { $0 < event.line }, builder)
+    builder.countCollectedItem()
+  }
+
+  /// Adds an event that the reader has made itself.
+  mutating func addEvent(_ event: EventText) throws(LogError) { try add(event, builder.fields(event)) }
+
+  private mutating func add(_ event: EventText, _ fields: EventFields?) throws(LogError) {
+    if let fields, builder.workload == nil, let nested = event.nestingCompareAndSet(fields, builder.options) {
+      if fields.key == nil {
+        builder = keyed.take() ?? builder
+        builder.arePairs = builder.options.keys != ReadingOptions.Keys.none && (builder.arePairs ?? true)
+      }
+      return try nested.withText(line: event.line) { event throws(LogError) in try addEvent(event) }
+    }
 
     if builder.arePairs == nil, let fields, fields.key == nil, event.isKeyedTransaction(fields.value) {
       builder.arePairs = true
@@ -156,6 +208,7 @@ struct EventParser {
 
   mutating func finish() throws(LogError) -> RecordedHistory {
     if let records = records.take() { return try records.history(self) }
+    if let joined = joined.take(), !joined.isEmpty { return try joined.history(self) }
 
     guard var other = keyed.take(), let withKeys = try? other.finish() else { return try builder.finish() }
     guard let plain = try? builder.finish() else { return withKeys }

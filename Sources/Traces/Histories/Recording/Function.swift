@@ -17,6 +17,16 @@ enum Function: UInt8, CaseIterable {
     self = found
   }
 
+  /// The function that an unknown name most likely stands for. This only decides which option to suggest.
+  static func guess(for name: String) -> Function {
+    let words = FieldName(name).words
+    let guesses: [(Function, [String])] = [
+      (.cas, ["cas", "compare", "swap"]), (.read, ["r", "rd", "read", "get", "load", "fetch", "select", "lookup", "query"]),
+      (.delete, ["d", "del", "delete", "rm", "erase"]), (.add, ["inc", "incr", "increment"]),
+    ]
+    return guesses.first { words.contains(where: $1.contains) }?.0 ?? .write
+  }
+
   var name: StaticString {
     switch self {
     case .read: "read"

@@ -92,7 +92,7 @@ extension HistoryBuilder {
     case .push: return .push(try argument(value))
     case .cas:
       guard let value, let (expected, new) = event.pair(value) else {
-        throw error("the value of a cas must be [OLD NEW]", event.line)
+        throw error("the value of a cas must be [OLD NEW] or [KEY OLD NEW]; for a separate field with the old value, pass --field expected=NAME", event.line)
       }
       return .compareAndSet(expected: try number(event, expected, key), new: try number(event, new, key))
     case .contains: return .contains(try argument(value.flatMap { event.membership($0)?.element } ?? value))
@@ -195,7 +195,7 @@ extension HistoryBuilder {
     }
     if let incomplete = operations.first(where: { $0.call.lacksArgument && $0.span.outcome != .failed }) {
       throw error(
-        "the operation has no value; if the field has a different name, pass --field value=NAME",
+        "the operation has no value; \(options.advice(on: .value))",
         Int(incomplete.span.line))
     }
 

@@ -19,7 +19,7 @@ extension HistoryBuilder {
     guard transactions[index].span.outcome == .ok else { return }
     guard let value = steps, event.kind(value) == .array else {
       throw error(
-        "the transaction has no value; if the field has a different name, pass --field value=NAME", event.line)
+        "the transaction has no value; \(options.advice(on: .value))", event.line)
     }
     guard named ?? store == store else {
       throw error("the transaction completes with a different key than it was invoked with", event.line)

@@ -4,7 +4,7 @@ extension HistoryBuilder {
   mutating func function(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
     // A user-defined type interprets its own function names, so any name is accepted here.
     if workload == .object, service != .echo {
-      guard fields.f != nil else { throw error(Self.noFunction, event.line) }
+      guard fields.f != nil else { throw error(noFunction, event.line) }
       return .read
     }
     let function = try declaredFunction(event, fields)
@@ -30,15 +30,14 @@ extension HistoryBuilder {
     return function
   }
 
-  private static let noFunction =
-    "the event has no field f to name its operation; if the field has a different name, pass --field f=NAME"
+  private var noFunction: String { "the event has no field f to name its operation; \(options.advice(on: .f))" }
 
   private static func ignore(_ function: Function) -> String { "pass --ignore \(function.name) to skip it" }
 
   private mutating func declaredFunction(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
     guard let name = fields.f else {
       // Some of Elle's examples contain only transactions, and leave out the function.
-      guard let value = fields.value, event.kind(value) == .array else { throw error(Self.noFunction, event.line) }
+      guard let value = fields.value, event.kind(value) == .array else { throw error(noFunction, event.line) }
       return .txn
     }
 
@@ -68,7 +67,7 @@ extension HistoryBuilder {
     guard let function else {
       throw error(
         "unknown operation \"\(shown)\"; "
-          + "map it to a known one, as in --function \(shown)=write, or pass --ignore \(shown)",
+          + "map it to a known one, as in --function \(shown)=\(Function.guess(for: shown).name), or pass --ignore \(shown)",
         event.line)
     }
     return function

@@ -7,8 +7,6 @@ struct HistoryBuilder {
   typealias Event = EventText
   typealias Value = EventText.Value
 
-  static let noType: String = "the event has no type; if the field has a different name, pass --field type=NAME"
-
   let file: String
   let options: ReadingOptions
   var renamedFields: [(field: ReadingOptions.Field, name: String)]
@@ -103,6 +101,8 @@ struct HistoryBuilder {
 
   func error(_ reason: String, _ line: Int) -> LogError { LogError(reason, file: file, line: line) }
 
+  var noType: String { "the event has no type; \(options.advice(on: .type))" }
+
   /// The fields of an event, or nil if the event is ignored.
   func fields(_ event: Event) throws(LogError) -> EventFields? {
     guard event.kind(0) == .object else {
@@ -120,7 +120,7 @@ struct HistoryBuilder {
   mutating func add(_ event: Event, _ fields: EventFields?) throws(LogError) {
     guard let fields else { return ignoredCount += 1 }
     guard let type = fields.type, event.isText(type) else {
-      throw error(Self.noType, event.line)
+      throw error(noType, event.line)
     }
     guard eventIndex < Int32.max - 2 else {
       throw error("the history has more than two billion events", event.line)
@@ -135,7 +135,10 @@ struct HistoryBuilder {
     }
 
     guard let outcome = RecordedHistory.Outcome(eventType: kind) else {
-      throw error("the type \"\(event.string(type))\" is not one of invoke, ok, fail and info", event.line)
+      let word = event.string(type)
+      throw error(
+        "the type \"\(word)\" is not one of invoke, ok, fail and info; if it ends an operation, pass "
+          + "\(HistoryGap.Option("--error", "\(word)=ok")), or fail or info instead of ok", event.line)
     }
 
     if eventIndex == 0, skipped.firstDamage == nil {

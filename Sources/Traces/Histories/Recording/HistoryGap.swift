@@ -10,7 +10,7 @@ package struct HistoryGap: Equatable, Sendable {
     var option: Option { Option("--allow", rawValue) }
   }
 
-  package struct Option: Hashable, Sendable {
+  package struct Option: Hashable, Sendable, CustomStringConvertible {
     package let name: String
     package let value: String
 
@@ -18,14 +18,24 @@ package struct HistoryGap: Equatable, Sendable {
       self.name = name
       self.value = value
     }
+
+    /// The option as it is typed in a shell.
+    package var description: String {
+      let isPlain = value.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.:=/@".contains($0)) }
+      let word = isPlain ? value : "'\(value.replacing("'", with: #"'\''"#))'"
+      return name + (value.hasPrefix("-") ? "=" : " ") + word
+    }
   }
 
   /// What was not checked, and what to do about it.
   package let reason: String
   /// The command-line options with which the user can accept this gap. Empty if the file itself has to be fixed.
   package let options: [Option]
+  /// If the file can be read in several ways, the options that choose each of them.
+  package let readings: [[Option]]
 
-  init(_ reason: String, acceptedBy options: [Option] = []) {
+  init(_ reason: String, acceptedBy options: [Option] = [], readings: [[Option]] = []) {
+    self.readings = readings
     self.reason = reason
     self.options = options
   }

@@ -1,87 +1,5 @@
 import DistCheckLogs
 
-extension RecordedHistory {
-  /// Reads a history from a file, which may be compressed.
-  ///
-  /// The format is detected from the content; `Documentation/Histories.md` lists the formats. Time and memory are
-  /// linear in the length of the file.
-  ///
-  /// - Parameters:
-  ///   - path: The file.
-  ///   - name: The file's name in error messages.
-  ///   - isStopped: Polled periodically. If it returns true, the history has only the part read so far, and its
-  ///     ``reading`` says so.
-  /// - Throws: `LogError`, with the file and line, if the file is not a history.
-  public init(
-    reading path: String, name: String? = nil, options: ReadingOptions, isStopped: @escaping () -> Bool = { false }
-  ) throws(LogError) {
-    let name = name ?? path
-    var wasStopped = false
-    func stops() -> Bool {
-      wasStopped = wasStopped || isStopped()
-      return wasStopped
-    }
-    let input = try LogInput(path: path, name: name, isStopped: stops)
-
-    do {
-      if let history = try DbcopFile(input)?.history(options: options, isStopped: stops) {
-        self = history
-        return
-      }
-    } catch { if !wasStopped { throw error } }
-
-    var reader = HistoryReader(file: name, options: options)
-    reader.events.isStopped = stops
-    var unpolledBytes = 0
-    func nextLine() throws(LogError) -> UnsafeRawBufferPointer? {
-      do { return try input.nextBytes() } catch {
-        // Tolerate a truncated compressed file, which is what a crash of the writer leaves behind.
-        guard input.line > 0, error.isCutOff else { throw error }
-        reader.skipDamagedLine(input.line + 1, error.reason, remains: [])
-        return nil
-      }
-    }
-    input.pieceLength = 1 << 20
-    while !wasStopped, let line = try nextLine() {
-      try reader.take(line, input.line, isUnfinished: input.isUnfinished, carriageReturns: input.carriageReturns)
-      if !reader.allowsPieces { input.pieceLength = nil }
-      unpolledBytes += line.count + 1
-      guard unpolledBytes >= 1 << 16 else { continue }
-      unpolledBytes = 0
-      if stops() { break }
-    }
-
-    var history = RecordedHistory(options.type ?? .register, .operations([]))
-    do { history = try reader.finish() } catch { if !wasStopped { throw error } }
-    if wasStopped { history.reading.stoppedAtLine = input.line }
-    self = history
-  }
-
-  /// Reads a history, optionally with an explicit data type.
-  ///
-  /// - Parameter type: The type of object, if it should not be inferred from the operations.
-  public init(
-    reading path: String, name: String? = nil, type: ObjectType? = nil, isStopped: @escaping () -> Bool = { false }
-  ) throws(LogError) {
-    try self.init(reading: path, name: name, options: ReadingOptions(type: type), isStopped: isStopped)
-  }
-
-  /// Reads a history from a string, which is convenient for tests.
-  public init(parsing text: String, options: ReadingOptions) throws(LogError) {
-    var reader = HistoryReader(file: "text", options: options)
-    for (number, line) in Array(text.utf8).split(separator: 10, omittingEmptySubsequences: false).enumerated() {
-      try line.withUnsafeBufferPointer { line throws(LogError) in
-        try reader.take(UnsafeRawBufferPointer(line), number + 1)
-      }
-    }
-    self = try reader.finish()
-  }
-
-  public init(parsing text: String, type: ObjectType? = nil) throws(LogError) {
-    try self.init(parsing: text, options: ReadingOptions(type: type))
-  }
-}
-
 /// Parses the lines of a history. The first event, or the header of a table, decides the format.
 struct HistoryReader {
   private enum Format { case unknown, events, jepsenLog, jepsenTable, sessions, plume, csv }
@@ -98,6 +16,9 @@ struct HistoryReader {
   /// The last line, if it has no line ending and its format has no closing bracket to show that it is complete.
   private var unfinished: (bytes: [UInt8], number: Int)?
   private var unknownFormat: LogError?
+  private var lastLine: Int = 0
+  /// Whether the next line that is not empty begins another file of a table.
+  private var isAtHeader: Bool = false
 
   init(file: String, options: ReadingOptions) {
     events = EventParser(builder: HistoryBuilder(file: file, options: options))
@@ -106,6 +27,24 @@ struct HistoryReader {
 
   /// Whether a long line may be passed in pieces that each end with an event.
   var allowsPieces: Bool { format == .unknown || format == .events }
+  /// Whether the file may be in a format that has named fields.
+  var hasFields: Bool { allowsPieces || format == .csv }
+  var isInItem: Bool { splitter.isInItem }
+
+  /// Ends one of the files that together form the history.
+  mutating func endFile() throws(LogError) {
+    guard hasFields else {
+      throw LogError("only files in JSON, EDN or CSV can be joined, because the others have no times", file: events.builder.file)
+    }
+    if format == .csv {
+      table?.abandonOpenRow()
+      isAtHeader = true
+    } else {
+      try splitter.finish(&events)
+      splitter = ItemSplitter(file: events.builder.file)
+    }
+    events.fileEnds.append(lastLine)
+  }
 
   /// `isUnfinished` marks a last line without a line ending. `carriageReturns` counts the carriage returns after the
   /// line, which matter inside a quoted cell.
@@ -114,6 +53,12 @@ struct HistoryReader {
   )
     throws(LogError)
   {
+    lastLine = number
+    if isAtHeader, !line.isEmpty {
+      isAtHeader = false
+      guard CSV(header: Array(line), allowsOneColumn: false)?.names != table?.header.names else { return }
+      throw events.builder.error("the joined tables must all begin with the same header", number)
+    }
     if isUnfinished, [.jepsenLog, .jepsenTable, .sessions, .csv].contains(format) {
       return unfinished = (Array(line), number)
     }
@@ -200,7 +145,9 @@ struct HistoryReader {
     case .csv: return try readTable()
     case .jepsenLog, .jepsenTable: break
     }
-    if events.builder.options.cells != nil { events.builder.remarks.append("--cells applies only to CSV files.") }
+    if events.builder.options.cells != nil, format != .events {
+      events.builder.remarks.append("--cells does not apply to this format.")
+    }
     return try history()
   }
 
@@ -237,7 +184,7 @@ struct HistoryReader {
       // A reading under which the file is not a history of this type is not what its writer meant.
       guard let other = try? read(reading), other.typeName == history.typeName else { continue }
       let question = "the verdict depends on whether \(ambiguity); \(advice)"
-      history.rivals.append(.init(history: other, question: question, isEssential: false, role: .otherTypes))
+      history.rivals.append(.init(history: other, question: question, isEssential: false, role: .otherReading))
     }
     return history
   }
@@ -284,7 +231,7 @@ struct HistoryReader {
     if unknownFormat == nil, let first = text.first, !";#".utf8.contains(first) {
       let reason =
         CSV(header: Array(line.prefix(4096)), allowsOneColumn: false) != nil && !isBracketed
-        ? "the table has no column called type; if the column has a different name, pass --field type=NAME"
+        ? "the table has no column called type; \(events.builder.options.advice(on: .type))"
         : "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT"
       unknownFormat = events.builder.error(reason, number)
     }

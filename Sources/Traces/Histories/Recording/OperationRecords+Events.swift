@@ -150,7 +150,7 @@ extension OperationRecords {
         if number & 1023 == 1023, parser.isStopped() { throw parser.builder.error("reading was stopped", record.line) }
         func add(_ outcome: Outcome?) throws(LogError) {
           write(record, outcome, process: processes[Int(moment.index)], values, to: &event)
-          try event.withText(line: record.line) { event throws(LogError) in try parser.add(event) }
+          try event.withText(line: record.line) { event throws(LogError) in try parser.addEvent(event) }
         }
 
         if !moment.isEnd { try add(nil) }

@@ -127,7 +127,7 @@ struct OperationRecords {
     } else if fields.isWhole {
       fields.name = functionNames.number(of: "call")
     } else {
-      throw builder.error("the record has no field for the operation name; pass --field f=NAME", fields.event.line)
+      throw builder.error("the record has no field for the operation name; pass --field f=\(builder.options.layout.candidates[.f] ?? "NAME")", fields.event.line)
     }
 
     if fields.name == functions.count {
@@ -150,14 +150,22 @@ struct OperationRecords {
 
   // MARK: Outcomes
 
+  static func isStatus(_ word: String) -> Bool { outcomes[word.lowercased()] != nil }
+
+  static func refusal(ofStatus word: String) -> String {
+    let word = String(word.prefix(40))
+    return "the status \"\(word)\" is not one of \(outcomes.keys.sorted().joined(separator: ", ")); say what it means with "
+      + "\(HistoryGap.Option("--error", "\(word)=ok")), or with fail, info, absent or mismatch instead of ok"
+  }
+
   private mutating func readStatus(_ fields: RecordFields, hasReturned: Bool, _ builder: borrowing HistoryBuilder)
     throws(LogError) -> Status
   {
     let recorded = (fields.output[.status] ?? fields.record[.status]).map { fields.event.shown($0).lowercased() }
     var status = Status(outcome: recorded.flatMap { Self.outcomes[$0] } ?? .ok)
     if let recorded, Self.outcomes[recorded] == nil, !fields.isWhole {
-      let known = Self.outcomes.keys.sorted().joined(separator: ", ")
-      throw builder.error("the status \"\(recorded.prefix(40))\" is not one of \(known)", fields.event.line)
+      let word = (fields.output[.status] ?? fields.record[.status]).map(fields.event.shown) ?? recorded
+      throw builder.error(Self.refusal(ofStatus: word), fields.event.line)
     }
 
     let isEtcd = builder.service == .etcd

@@ -6,7 +6,8 @@ public struct ReadingOptions: Sendable {
   /// Whether each value is a pair of a key and a value, as `jepsen.independent` writes them.
   public enum Keys: String, CaseIterable, Sendable { case pairs, none }
 
-  /// How to read the cells of a CSV file that look like numbers, Booleans, nil or collections.
+  /// How to read the cells of a CSV file that look like numbers, Booleans, nil or collections. In other files, `text`
+  /// makes a number equal to the string with its digits.
   package enum Cells: String, CaseIterable, Sendable { case text, typed }
 
   package enum TimeUnit: String, CaseIterable, Sendable {
@@ -32,6 +33,7 @@ public struct ReadingOptions: Sendable {
   package var timeUnit: TimeUnit?
   /// The names that the file uses for fields. ``absent`` means that the file has no such field.
   public var fields: [Field: String] = [:]
+  package var roles: [Role: String] = [:]
   /// Maps the function names in the file to those in ``functionNames``.
   public var functions: [String: String] = [:]
   /// The functions and processes whose events are ignored, and the fields of replies that are ignored.
@@ -40,6 +42,15 @@ public struct ReadingOptions: Sendable {
   package var acknowledged: Set<String> = []
   /// Rules that classify an error by a substring of its message. The longest matching substring wins.
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
+  /// The statuses and error texts that mean success, and the statuses that mean `ok: false`.
+  var successes: Set<String> = []
+  var refusals: Set<String> = []
+  /// What has been inferred about the fields.
+  var layout: FieldLayout = FieldLayout()
+  /// Whether several files form the history.
+  var isJoined: Bool = false
+  /// The number of records or events from which the layout is inferred.
+  var sampleSize: Int = 2_000
   /// The kinds of unchecked input that the user accepts with `--allow`. They do not prevent a verdict of "holds".
   package var allowedGaps: Set<HistoryGap.Kind> = []
   /// Whether to assume that the file may have lost its last lines, even if it looks complete. The lost lines may then
@@ -101,11 +112,14 @@ extension RecordedHistory {
     var role: Role = .alternative
     /// The options that rule out this interpretation.
     var options: [HistoryGap.Option] = []
+    /// The options that choose each of the two interpretations.
+    var readings: [[HistoryGap.Option]] = []
 
     enum Role {
       case alternative
-      /// The cells of a table have other types. A model on which the two interpretations disagree is inconclusive.
-      case otherTypes
+      /// Fields have other roles, or cells have other types. A model on which the two interpretations disagree is
+      /// inconclusive.
+      case otherReading
       /// Each interpretation drops some program-order constraints, so a violation in either one is real.
       case fewerOrders
       /// The alternative adds program-order constraints that the file does not guarantee. It can show that a model

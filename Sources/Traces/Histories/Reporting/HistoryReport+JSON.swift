@@ -44,7 +44,10 @@ extension HistoryReport {
   }
 
   private func json(gap: HistoryGap) -> JSON {
-    .object(["reason": .string(gap.reason), "options": strings(gap.options.map { "\($0.name)=\($0.value)" })])
+    func json(_ options: [HistoryGap.Option]) -> JSON { strings(options.map { "\($0.name)=\($0.value)" }) }
+    return .object([
+      "reason": .string(gap.reason), "options": json(gap.options), "readings": .array(gap.readings.map(json)),
+    ])
   }
 
   private func json(anomaly: Anomaly) -> JSON {

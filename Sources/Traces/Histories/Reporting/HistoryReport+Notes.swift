@@ -22,7 +22,7 @@ extension HistoryReport {
     var notes: [String] = []
 
     // Whether two cells of a table have the same value may be an open question.
-    let readings = history.rivals.filter { $0.role == .otherTypes }.map(\.history)
+    let readings = history.rivals.filter { $0.role == .otherReading }.map(\.history)
     if let (first, second) = history.repeatedWrites(),
       readings.allSatisfy({ $0.repeatedWrites().map { $0 == (first, second) } == true })
     {

@@ -1,6 +1,6 @@
 import DistCheckJSON
 
-/// Parses lines of key-value pairs, such as `level=info msg="became leader" term=3`.
+/// Parses lines of key-value pairs, such as `level=info msg="became leader" term=3`, which commas may separate.
 enum Logfmt {
   static func start(in line: [UInt8]) -> Int? {
     line.split(whereSeparator: \.isSpace).first { word in
@@ -13,6 +13,7 @@ enum Logfmt {
   static func fields(of line: ArraySlice<UInt8>) -> [TextField]? {
     var rest = line
     var fields: [TextField] = []
+    var hasCommas = false
     while let first = rest.first {
       var key: [UInt8]?
       if first == UInt8(ascii: "\"") {
@@ -27,6 +28,7 @@ enum Logfmt {
       var content = TextValue.text(ArraySlice("true".utf8))
       if rest.first == UInt8(ascii: "=") {
         rest = rest.dropFirst()
+        let isQuoted = rest.first == UInt8(ascii: "\"")
         guard let given = value(&rest) else { return nil }
         // If the quoted text ends with `=` and a word follows directly, the closing quote really opens a later value.
         // This value was truncated.
@@ -36,6 +38,10 @@ enum Logfmt {
           return nil
         }
         content = given
+        if !isQuoted, given.bytes.last == UInt8(ascii: ","), rest.isEmpty ? hasCommas : beginsWithPair(rest) {
+          content = TextValue(unquoted: given.bytes.dropLast())
+          hasCommas = true
+        }
       }
       if let key { fields.append((key.text, content)) }
       rest = rest.drop(while: \.isSpace)
@@ -73,6 +79,11 @@ enum Logfmt {
     // Do not count the words of the second event's prefix, such as its timestamp, as keys of the first event.
     let own = line[..<offset].split(whereSeparator: \.isSpace).count - prefixWords()
     return keys(first.prefix(own > 1 ? 2 : 1).map(\.name), begin: second.map(\.name)) ? offset : nil
+  }
+
+  private static func beginsWithPair(_ text: ArraySlice<UInt8>) -> Bool {
+    let word = text.drop(while: \.isSpace).prefix { !$0.isSpace }
+    return word.firstIndex(of: UInt8(ascii: "=")).map { isKey(word[..<$0]) } ?? false
   }
 
   private static func isKey(_ bytes: ArraySlice<UInt8>) -> Bool {

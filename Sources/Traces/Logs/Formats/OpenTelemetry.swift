@@ -30,10 +30,9 @@ struct OpenTelemetry {
     fileprivate var uids: Set<String> = []
   }
 
-  static let camelCaseAdvice: String =
-    "OpenTelemetry's JSON uses camel-case field names such as resourceLogs, without underscores"
-
   private let delivered: Delivered
+  /// Whether each event of a span becomes an entry of its own.
+  private let splitsEvents: Bool
   private(set) var duplicates: Int = 0
   /// The first repeated batch that has a record among those read so far.
   private(set) var repetition: Repetition?
@@ -44,12 +43,15 @@ struct OpenTelemetry {
   private var isSorted = false
   private(set) var hasSpans = false
 
-  init(delivered: Delivered) { self.delivered = delivered }
+  init(delivered: Delivered, splitsEvents: Bool) {
+    self.delivered = delivered
+    self.splitsEvents = splitsEvents
+  }
 
   static func isBatch(_ root: LogValue) -> Bool {
-    ["resourceLogs", "resourceSpans", "resourceMetrics", "batches"].contains {
-      $0 == "batches" ? root[$0][0]["resource"].isPresent : unwrapped(root)[$0].kind == .array
-    } || !jaegerTraces(in: root).isEmpty || [root, root[0], root[0][0]].contains(where: isZipkinSpan)
+    ["resourceLogs", "resourceSpans", "resourceMetrics", "resource_logs", "resource_spans", "resource_metrics"].contains {
+      unwrapped(root)[$0].kind == .array
+    } || root["batches"][0]["resource"].isPresent || !jaegerTraces(in: root).isEmpty || [root, root[0], root[0][0]].contains(where: isZipkinSpan)
   }
 
   private static let zipkinFields: Set<String> = [
@@ -74,7 +76,7 @@ struct OpenTelemetry {
 
   /// Removes the wrapper around a batch: `result` in version 3 of Jaeger's API, or `trace` in Tempo's.
   private static func unwrapped(_ root: LogValue) -> LogValue {
-    ["result", "trace"].map { root[$0] }.first { $0["resourceSpans"].isPresent } ?? root
+    ["result", "trace"].map { root[$0] }.first { $0["resourceSpans"].isPresent || $0["resource_spans"].isPresent } ?? root
   }
 
   private static func jaegerTraces(in root: LogValue) -> [LogValue] {
@@ -82,7 +84,9 @@ struct OpenTelemetry {
     return traces.contains { $0["spans"][0]["spanID"].isPresent } ? traces : []
   }
 
-  mutating func add(_ batch: LogRecord) throws(LogError) {
+  mutating func add(_ given: LogRecord) throws(LogError) {
+    let isOTLP = Self.jaegerTraces(in: given.root).isEmpty && Self.zipkinSpans(in: given.root).isEmpty
+    let batch = isOTLP ? try SnakeCase.converted(given) : given
     let start = entries.count
     try addEntries(of: batch)
 
@@ -155,17 +159,10 @@ struct OpenTelemetry {
     }
   }
 
-  /// The elements of the arrays with the given field names. Unknown fields are ignored, as OTLP requires, but a
-  /// snake_case spelling of a known field is an error, because its records would be lost.
+  /// The elements of the arrays with the given field names. Unknown fields are ignored, as OTLP requires.
   private static func elements(of owner: LogValue, in names: [String]) throws(LogError) -> [LogValue] {
     var elements: [LogValue] = []
-    for (name, value) in try owner.fields {
-      if names.contains(name) {
-        elements += try value.elementsOrNone
-      } else if names.contains(where: { $0.lowercased() == name.lowercased().filter { $0 != "_" } }) {
-        throw value.error(camelCaseAdvice)
-      }
-    }
+    for (name, value) in try owner.fields where names.contains(name) { elements += try value.elementsOrNone }
     return elements
   }
 
@@ -204,7 +201,39 @@ struct OpenTelemetry {
 
     let uid = members[..<count].first { $0.name == "log.record.uid" && $0.text != "null" && $0.text != "\"\"" }?.text
     let text = Self.object(members, attributes: count)
-    append(Entry(text: text, line: line, origin: origin, uid: uid))
+    guard isSpan else { return append(Entry(text: text, line: line, origin: origin, uid: uid)) }
+    try append(span: Entry(text: text, line: line, origin: origin), members, item, events: "events") {
+      event throws(LogError) in
+      let time = event["timeUnixNano"].isPresent ? try event["timeUnixNano"].integer : nanoseconds
+      return (time, try Self.attributes(event["attributes"]) + [("name", JSON(event["name"].stringIfPresent).description)])
+    }
+  }
+
+  /// Adds a span, and its events if they count as entries.
+  ///
+  /// - Parameters:
+  ///   - field: The span's field that lists its events.
+  ///   - read: Returns an event's time in nanoseconds, and its fields.
+  private mutating func append(
+    span: Entry, _ members: Members, _ value: LogValue, events field: String,
+    _ read: (LogValue) throws(LogError) -> (time: Int, members: Members)
+  ) throws(LogError) {
+    var span = span
+    let events = value[field].kind == .array ? try value[field].elements : []
+    if !splitsEvents, !events.isEmpty { span.origin.fieldOfEvents = field }
+    append(span)
+    guard splitsEvents else { return }
+
+    let inherited: Members = members.filter { $0.name != field }.map { ($0.name == "name" ? "span.name" : $0.name, $0.text) }
+    var origin = span.origin
+    for (index, event) in try events.map(read).sorted(by: { $0.time < $1.time }).enumerated() {
+      // The events of a span keep their order, even if they have the same time.
+      origin.causes = origin.span.map { [$0] } ?? []
+      origin.span = span.origin.span.map { "\($0), event \(index + 1)" }
+      origin.nanoseconds = event.time
+      let fields: Members = event.members + [("timeUnixNano", "\(event.time)"), ("span.event", "\(index + 1)")] + inherited
+      append(Entry(text: Self.object(fields, attributes: 0), line: span.line, origin: origin))
+    }
   }
 
   /// Adds a Jaeger span, with its own fields and those that it would have in OTLP.
@@ -235,7 +264,12 @@ struct OpenTelemetry {
     }
 
     hasSpans = true
-    append(Entry(text: Self.object(members, attributes: count), line: line, origin: origin))
+    let entry = Entry(text: Self.object(members, attributes: count), line: line, origin: origin)
+    try append(span: entry, members, span, events: "logs") { event throws(LogError) in
+      let fields = try Self.attributes(event["fields"])
+      let name: Members = fields.filter { $0.name == "event" }.map { ("name", $0.text) }
+      return (try Self.nanoseconds(event["timestamp"]), fields + name)
+    }
   }
 
   /// Adds a span in version 2 of Zipkin's format, with its own fields and those that it would have in OTLP.
@@ -269,7 +303,10 @@ struct OpenTelemetry {
     }
 
     hasSpans = true
-    append(Entry(text: Self.object(members, attributes: 0), line: line, origin: origin))
+    let entry = Entry(text: Self.object(members, attributes: 0), line: line, origin: origin)
+    try append(span: entry, members, span, events: "annotations") { event throws(LogError) in
+      (try Self.nanoseconds(event["timestamp"]), [("name", JSON(event["value"].stringIfPresent).description)])
+    }
   }
 
   private static func nanoseconds(_ microseconds: LogValue) throws(LogError) -> Int {
@@ -342,10 +379,7 @@ struct OpenTelemetry {
   private static func plain(_ value: LogValue) throws(LogError) -> String {
     if value.isPresent, value.kind != .object { return value.source }
     let kinds = ["stringValue", "intValue", "boolValue", "doubleValue", "bytesValue", "arrayValue", "kvlistValue"]
-    guard let kind = kinds.first(where: { value[$0].isPresent }) else {
-      if value["string_value"].isPresent || value["int_value"].isPresent { throw value.error(camelCaseAdvice) }
-      return "null"
-    }
+    guard let kind = kinds.first(where: { value[$0].isPresent }) else { return "null" }
     let content = value[kind]
     switch kind {
     case "intValue": return "\(try content.integer)"
@@ -388,6 +422,8 @@ package struct RecordOrigin {
   /// The id of the event's span. `causes` has the ids of its parents.
   package var span: String?
   package var causes: [String] = []
+  /// The field that lists the span's events, until the mapping has read it. Nil if there are none.
+  var fieldOfEvents: String?
 }
 
 extension LogValue {

@@ -62,7 +62,14 @@ struct FileVerification {
 
     var log = Request.Log(
       paths: try given.map(readable), names: given.map { $0 == "-" ? Self.standardInput : $0 },
-      configurations: try options.configurations.map(readable), pattern: options.pattern)
+      configurations: try options.configurations.map(readable))
+    for pattern in options.patterns {
+      guard let file = given.filter({ pattern.hasPrefix($0 + "=") }).max(by: { $0.count < $1.count }) else {
+        log.pattern = pattern
+        continue
+      }
+      log.patterns[file == "-" ? Self.standardInput : file] = String(pattern.dropFirst(file.count + 1))
+    }
     log.spools = spools
     log.separatesFiles = options.separate
     return log
@@ -229,7 +236,7 @@ struct FileVerification {
   /// The command that replays a behaviour of the log in the specification, with the constants that the log needed.
   private func replayCommand(_ report: VerificationReport) -> String? {
     // A shell rejects an argument over 128 kB, and nobody would read one that long.
-    guard let token = report.trace?.token, token.utf8.count <= 20_000 else { return nil }
+    guard let token = report.trace?.token, 1...20_000 ~= token.utf8.count else { return nil }
     let constants = report.constants.map { "\($0.key)=\($0.value.string ?? $0.value.description)" }
     guard report.beginsAsSpecified, constants.allSatisfy({ !$0.contains("[") && !$0.contains("{") }) else { return nil }
     return runner.replayCommand(nil, constants, options.compilation.companions, token)

@@ -49,9 +49,13 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   var configurations: [String] = []
 
   @Option(
+    name: .customLong("pattern"), parsing: .singleValue,
     help: ArgumentHelp(
-      "For plain-text logs, a regular expression whose named groups are the fields of a line.", valueName: "regex"))
-  var pattern: String?
+      """
+      For plain-text logs, a regular expression whose named groups are the fields of a line. FILE=REGEX applies it to \
+      one of the logs only, and FILE= reads that log without a pattern. Repeatable.
+      """, valueName: "regex"))
+  var patterns: [String] = []
 
   @OptionGroup var constants: ConstantsOption
 
@@ -112,7 +116,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     if model != nil && mapping != nil {
       throw ValidationError("--model and --log cannot be used together: the mapping already sets the constants")
     }
-    if mapping == nil && pattern != nil { throw ValidationError("--pattern: needs a mapping; give one with --log") }
+    if mapping == nil && !patterns.isEmpty { throw ValidationError("--pattern: needs a mapping; give one with --log") }
     if mapping == nil && !configurations.isEmpty {
       throw ValidationError("--config: needs a mapping; give one with --log")
     }

@@ -1,0 +1,94 @@
+/// How the fields of a home-made history correspond to those that the reader knows. `ItemTranslator` applies it.
+struct FieldLayout: Sendable {
+  enum Role: String, CaseIterable {
+    case start, end, duration, status, found, result, error, timeout, expected, key, value, request
+    /// The field has a name that the reader knows, but another meaning.
+    case none
+  }
+
+  var hasRecords: Bool = false
+  /// The role of each field that has to be translated. A nested field has a name such as `value.key`.
+  var roles: [String: Role] = [:]
+  /// The fields for an event's type and for the operation, if their values have to be translated.
+  var typeField: String?
+  var functionField: String?
+  var translatesWords: Bool = false
+  /// The units of a duration and of a moment, in nanoseconds.
+  var scale: (duration: Int128, time: Int128) = (1, 1)
+  /// Whether `found` is true if nothing was found.
+  var isFoundNegated: Bool = false
+  /// Whether reads have their results in `value`, although there is a field for results.
+  var readsValues: Bool = false
+  /// The texts in the field for results that are errors rather than values.
+  var errorsInResults: Set<String> = []
+  /// Whether each value is a map with a single entry, which stands for a key and a value.
+  var hasEntries: Bool = false
+  /// Whether numbers are compared as text.
+  var comparesText: Bool = false
+  /// The fields of the sample. A later record may have one more, which says that its operation has failed.
+  var sampledNames: Set<String> = []
+  /// The fields that a refusal suggests for a role.
+  var candidates: [ReadingOptions.Field: String] = [:]
+  /// The choices that were made, in the form of `--field`, for the report.
+  var choices: [String] = []
+
+  var translates: Bool { !roles.isEmpty || translatesWords || hasEntries || comparesText }
+
+  func field(for role: Role) -> String? { roles.first { $0.value == role }?.key }
+
+  /// The name under which the reader would know a table's column.
+  func standardName(of column: String) -> String {
+    switch roles[column] {
+    case nil: column
+    case .duration: field(for: .start) == nil ? "start" : "end"
+    case .result: "output"
+    case .request: "input"
+    case .none?: ""
+    case let role?: role.rawValue
+    }
+  }
+}
+
+extension ReadingOptions {
+  /// The roles that `--field` can set besides those of `Field`.
+  package enum Role: String, CaseIterable, Sendable {
+    case start, end, duration, status, found, result, error, timeout, expected
+  }
+
+  /// Applies `--field ROLE=NAME`. Returns false if there is no such role.
+  @discardableResult
+  package mutating func setField(_ role: String, to name: String) -> Bool {
+    if let field = Field(rawValue: role) { fields[field] = name }
+    if let role = Role(rawValue: role) { roles[role] = name }
+    return Field(rawValue: role) != nil || Role(rawValue: role) != nil
+  }
+
+  /// Applies one of the options that choose a reading.
+  mutating func apply(_ option: HistoryGap.Option) {
+    let parts = option.value.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+    switch option.name {
+    case "--field": setField(parts[0], to: parts[1])
+    case "--cells": cells = Cells(rawValue: option.value)
+    case "--keys": keys = Keys(rawValue: option.value)
+    case "--time-unit": timeUnit = TimeUnit(rawValue: option.value)
+    case "--error":
+      let sign = option.value.lastIndex(of: "=")!
+      setError(String(option.value[..<sign]), to: String(option.value[sign...].dropFirst()))
+    default: preconditionFailure("\(option.name) does not choose a reading")
+    }
+  }
+
+  /// The meaning of `--error` for a text that is no error at all.
+  package static var success: String { "ok" }
+
+  /// Applies `--error TEXT=MEANING`.
+  package mutating func setError(_ text: String, to meaning: String) {
+    if let meaning = ErrorMeaning(rawValue: meaning) { errors.append((text, meaning)) } else { successes.insert(text) }
+  }
+
+  /// The end of a refusal that says how to name a field.
+  func advice(on field: Field) -> String {
+    layout.candidates[field].map { "if it is in \($0), pass --field \(field.rawValue)=\($0)" }
+      ?? "if the field has a different name, pass --field \(field.rawValue)=NAME"
+  }
+}

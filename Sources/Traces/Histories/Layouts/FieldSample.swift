@@ -1,0 +1,102 @@
+import DistCheckLogs
+
+/// The first objects or rows of a history, from which `LayoutInference` finds out what its fields are for.
+struct FieldSample {
+  struct Cell {
+    var type: ValueType
+    /// The canonical text of a value that is neither a list nor a map.
+    var text: String = ""
+    /// The names of a map's first fields.
+    var names: [String] = []
+    /// The first elements of a list, or the values of those fields.
+    var parts: [Cell] = []
+
+    /// A cell of a table may be an acknowledgement, or a number in a column of text, so only texts are compared.
+    var isScalar: Bool { type != .list && type != .map }
+    var time: EventTime? { type == .number || type == .string ? EventTime(text) : nil }
+  }
+
+  /// The fields of an object that are not null. A field of a nested map is listed too, under a name like `input.key`.
+  typealias Item = [String: Cell]
+
+  private static var maxParts: Int { 8 }
+
+  /// The names of the top-level fields, and then those of the nested ones, in order of appearance.
+  private(set) var names: [String] = []
+  private(set) var nestedNames: [String] = []
+  private(set) var items: [Item] = []
+  private(set) var isTable: Bool = false
+  private var known: Set<String> = []
+
+  init() {}
+
+  /// Returns nil unless one of the first lines is the header of a table.
+  init?(table lines: [[UInt8]]) {
+    func header(at index: Int) -> CSV? {
+      guard let header = CSV(header: lines[index], allowsOneColumn: false), header.names.count > 2 else { return nil }
+      var row = header.emptyRow
+      let fits = lines[(index + 1)...].prefix(5).contains { line in
+        line.withUnsafeBytes { row.split($0) } && row.cells.count == header.names.count
+      }
+      return fits && !header.names.contains { $0.contains { "{}[]".contains($0) } } ? header : nil
+    }
+    guard let start = lines.indices.prefix(20).first(where: { header(at: $0) != nil }), let header = header(at: start)
+    else { return nil }
+
+    isTable = true
+    var row = header.emptyRow
+    var literal = CellLiteral()
+    var buffer = EventBuffer()
+    for line in lines[(start + 1)...] where line != lines[start] {
+      guard line.withUnsafeBytes({ row.split($0) }), row.cells.count <= header.names.count else { continue }
+      buffer.removeAll()
+      let map = buffer.open(.object)
+      for (name, cell) in zip(header.names, row.cells) where !name.isEmpty {
+        buffer.append(string: name)
+        row.bytes[cell.trimmed].withUnsafeBytes { text in
+          if (try? literal.append(text, CellLiteral.form(of: text), to: &buffer)) != true { buffer.append(.string, text) }
+        }
+      }
+      buffer.close(map)
+      buffer.withText { add($0) }
+    }
+  }
+
+  mutating func add(_ event: EventText) {
+    var item: Item = [:]
+    for (token, value) in event.members(0).prefix(256) {
+      let name = event.shown(token)
+      if known.insert(name).inserted { names.append(name) }
+      guard event.kind(value) != .null else { continue }
+
+      let cell = Self.cell(value, event, depth: 0)
+      item[name] = cell
+      for (inner, part) in zip(cell.names, cell.parts) where nestedNames.count < 256 {
+        if known.insert("\(name).\(inner)").inserted { nestedNames.append("\(name).\(inner)") }
+        if part.type != .null { item["\(name).\(inner)"] = part }
+      }
+    }
+    if !item.isEmpty { items.append(item) }
+  }
+
+  private static func cell(_ value: EventText.Value, _ event: EventText, depth: Int) -> Cell {
+    var cell = Cell(type: event.type(of: value))
+    guard !cell.isScalar else {
+      cell.text = event.shown(value)
+      return cell
+    }
+    guard depth < 2 else { return cell }
+
+    let members = Array(event.members(value).prefix(maxParts))
+    cell.names = members.map { event.shown($0.name) }
+    cell.parts = (members.map(\.value) + event.elements(value).prefix(maxParts)).map {
+      Self.cell($0, event, depth: depth + 1)
+    }
+    return cell
+  }
+
+  /// The file's spelling of a name that the user has given, or that is standard.
+  func spelling(of name: String) -> String? {
+    known.contains(name) ? name : (names + nestedNames).first { RecordLayout.plain($0) == RecordLayout.plain(name) }
+  }
+}

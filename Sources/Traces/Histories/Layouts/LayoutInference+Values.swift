@@ -1,0 +1,241 @@
+// Finds the arguments, the results and the keys of operations.
+extension LayoutInference {
+  /// The texts that updates have written, or that the store has from the start.
+  var written: Set<String> {
+    let values = cells(argument, in: updates).flatMap { [$0] + $0.parts + $0.parts.flatMap(\.parts) }
+    return Set(values.filter { $0.isScalar && $0.type != .null }.map(\.text) + [given.initial].compactMap(\.self))
+  }
+
+  /// The field in which reads have their results.
+  var returned: String? { layout.readsValues ? argument : result ?? argument }
+
+  mutating func findValues() {
+    findMessages()
+    findArgument()
+    if layout.hasRecords || given.roles[.result] != nil || layout.translatesWords { findResult() }
+
+    let swaps = cells(argument, in: items.filter { function(of: $0) == .cas })
+    let isSplit = !sample.isTable && !swaps.isEmpty && swaps.allSatisfy(\.isScalar)
+    if let name = named(given.roles[.expected]) ?? (isSplit ? unused.first { FieldName($0).isExpectation } : nil) {
+      assign(.expected, to: name)
+    }
+  }
+
+  /// Finds the maps that hold a record's request and its reply.
+  private mutating func findMessages() {
+    guard layout.hasRecords, let path = layout.functionField?.split(separator: "."), path.count == 2 else { return }
+    let request = String(path[0])
+    used.insert(request)
+    if RecordLayout.plain(request) != "input" { assign(.request, to: request) }
+    key = standard("\(request).key")
+    argument = standard("\(request).value", "\(request).val", "\(request).arg")
+  }
+
+  private mutating func findArgument() {
+    if let name = given.fields[.value] {
+      // The reader handles a top-level name, which may be that of the results alone.
+      let own = named(name) ?? nil
+      argument = argument ?? (cells(own, in: updates).isEmpty ? standard("value") : own)
+      if let own, sample.nestedNames.contains(own) { lift(.value, from: own) } else if own != argument { result = own }
+      return used.formUnion([own, argument].compactMap(\.self))
+    }
+    guard argument == nil else { return }
+
+    let known = layout.hasRecords ? standard("value", "val", "arg", "input") : standard("value")
+    if let known {
+      argument = known
+      used.insert(known)
+      return findKeysInValues(known)
+    }
+    let candidates = unused.filter { 2 * cells($0, in: updates).count > updates.count && !FieldName($0).isMoment }
+    if let name = candidates.first(where: { FieldName($0).isArgument }) {
+      argument = name
+      assign(.value, to: name)
+    } else {
+      // Values are seldom written twice, and are read again.
+      layout.candidates[.value] = candidates.max { matches(in: $0, of: $0) < matches(in: $1, of: $1) }
+    }
+  }
+
+  /// The number of distinct values that updates have in one field, and reads in another.
+  private func matches(in read: String, of write: String) -> Int {
+    Set(cells(read, in: reads).map(\.text)).intersection(cells(write, in: updates).map(\.text)).count
+  }
+
+  private mutating func lift(_ role: FieldLayout.Role, from name: String) {
+    options.fields[role == .key ? .key : .value] = nil
+    if role == .key { key = name } else { argument = name }
+    assign(role, to: name)
+  }
+
+  /// Recognises the values `{"key": "x", "value": 1}` and `{"x": 1}`, by the reads that name a key but have no value.
+  private mutating func findKeysInValues(_ name: String) {
+    let maps = cells(name).filter { $0.type == .map }
+    guard given.keys == nil, given.fields[.key] == nil, standard("key") == nil, !sample.isTable, !maps.isEmpty,
+      2 * maps.count > items.count,
+      items.allSatisfy({ function(of: $0)?.types.isDisjoint(with: [.register, .casRegister]) != true })
+    else { return }
+
+    let keyName = maps[0].names.first { FieldName($0).isKey }
+    let valueName = maps.lazy.flatMap(\.names).first { FieldName($0).isArgument }
+    let readMaps = cells(name, in: items.filter { function(of: $0)?.returnsValue == true })
+    if let keyName, let valueName, maps.allSatisfy({ $0.names.contains(keyName) && Set($0.names).isSubset(of: [keyName, valueName]) }) {
+      guard readMaps.contains(where: { $0.parts.count { $0.type != .null } == 1 }) else {
+        let other = [Self.option("key", "\(name).\(keyName)"), Self.option("value", "\(name).\(valueName)")]
+        return alternatives.append(
+          .init(doubt: "whether \(name).\(keyName) is a key", own: [Option("--keys", "none")], other: other, isLikelier: true))
+      }
+      lift(.key, from: "\(name).\(keyName)")
+      lift(.value, from: "\(name).\(valueName)")
+    } else if maps.allSatisfy({ $0.names.count == 1 }), readMaps.contains(where: { $0.parts.first?.type == .null }) {
+      options.keys = .pairs
+      layout.hasEntries = true
+      layout.choices.append("each \(name) maps a key to a value")
+    }
+  }
+
+  private mutating func findResult() {
+    let known = layout.hasRecords ? standard("output", "result") : nil
+    if let name = named(given.roles[.result]) {
+      result = name
+      if let known, known != name, known != given.roles[.status] { assign(.none, to: known) }
+      if let name { assign(.result, to: name) }
+      return
+    }
+    guard result == nil else { return }
+
+    let written = written
+    func score(_ name: String?) -> Int { cells(name, in: reads).count { written.contains($0.text) && $0.isScalar } }
+    let candidates = unused.filter { FieldName($0).isResult && $0 != given.roles[.status] }
+    let replies = candidates.filter { name in cells(name).contains { $0.type == .map } && known == nil }
+    let best = candidates.filter { score($0) > 0 || argument == nil }.max { score($0) < score($1) }
+
+    if let known, known != given.roles[.status], score(known) >= score(best), !isStatus(known, written) {
+      result = known
+      used.insert(known)
+      // The field may have results only for some operations, such as `cas`.
+      layout.readsValues = cells(known, in: reads).isEmpty && score(argument) > 0
+      if layout.readsValues { assign(.result, to: known, isStandard: true) }
+    } else if let name = (score(best) > score(argument) ? best : nil) ?? replies.first ?? emptyResults(candidates) {
+      result = name
+      assign(.result, to: name)
+    }
+    findErrorsInResults(written)
+
+    guard let result, let argument, !layout.readsValues, score(argument) > 0,
+      reads.contains(where: { $0[argument] != nil && $0[argument]?.text != $0[result]?.text && !OutcomeWords.isPlaceholder($0[argument]!.text) })
+    else { return }
+    alternatives.append(
+      .init(doubt: "whether reads return \(result) or \(argument)", own: [Self.option("result", result)], other: [Self.option("result", nil)]))
+  }
+
+  /// A field for results in which no read has a value that was written. That may be just what is wrong with the store.
+  private func emptyResults(_ candidates: [String]) -> String? {
+    guard cells(argument, in: reads).allSatisfy({ OutcomeWords.isPlaceholder($0.text) && $0.isScalar }) else { return nil }
+    return candidates.first { !isStatus($0, written) && !cells($0, in: reads).isEmpty }
+  }
+
+  /// Whether the reads have only words such as `ok` in a field, and no values.
+  func isStatus(_ name: String, _ written: Set<String>) -> Bool {
+    let cells = cells(name, in: reads)
+    let successes = cells.filter { OutcomeWords.status($0.text, given) == .outcome(.ok) }
+    // A counter returns numbers that nobody has written.
+    let isCounted = items.contains { function(of: $0) == .add } && successes.allSatisfy { $0.type == .number }
+    return 2 * successes.count > cells.count && !isCounted && cells.allSatisfy { $0.isScalar && !written.contains($0.text) }
+  }
+
+  private mutating func findErrorsInResults(_ written: Set<String>) {
+    guard let result else { return }
+    let plain = operations.filter { function(of: $0).map { !Answers.functions.contains($0) && $0 != .contains } ?? false }
+    let words = Set(cells(result, in: plain).filter { $0.type == .string }.map(\.text)).subtracting(written)
+    layout.errorsInResults = words.filter { word in
+      Int(word) == nil && ![nil, .outcome(.ok), .refusal].contains(OutcomeWords.status(word, given))
+    }
+    guard !layout.errorsInResults.isEmpty else { return }
+    assign(.result, to: result, isStandard: true)
+    layout.choices.append("\(layout.errorsInResults.sorted().prefix(5).joined(separator: " and ")) in \(result) is no value")
+  }
+
+  // MARK: Keys
+
+  mutating func findKey() {
+    if case let name?? = named(given.fields[.key]), sample.nestedNames.contains(name), layout.field(for: .key) == nil {
+      return lift(.key, from: name)
+    }
+    key = key ?? named(given.fields[.key]) ?? standard("key")
+    let hasOwnKeys = cells(argument).contains { $0.type == .list } || options.keys == .pairs
+    guard key == nil, given.fields[.key] == nil, !hasOwnKeys, !items.contains(where: { function(of: $0) == .transfer }) else {
+      return used.formUnion([key].compactMap(\.self))
+    }
+
+    let request = layout.functionField?.split(separator: ".").dropLast().first
+    let nested = sample.nestedNames.filter { name in request.map { name.hasPrefix("\($0).") } == true && name != argument && !used.contains(name) }
+    let candidates = (unused + nested).filter(mayBeKey)
+    if let name = candidates.first(where: { FieldName(String($0.split(separator: ".").last ?? "")).isKey }) {
+      key = name
+      return nested.contains(name) ? lift(.key, from: name) : rename(.key, to: name)
+    }
+    for name in candidates.filter({ FieldName($0).isObject || separatesValues($0) }).prefix(3) {
+      alternatives.append(
+        .init(doubt: "whether the field \(name) is a key", own: [Self.option("key", nil)], other: [Self.option("key", name)], isLikelier: true))
+    }
+  }
+
+  /// Whether every operation has one of a few names in a field, which do not just tell its kind or its place.
+  private func mayBeKey(_ name: String) -> Bool {
+    let calls = layout.hasRecords ? items : items.filter(isInvocation)
+    let cells = cells(name, in: calls)
+    let count = Set(cells.map(\.text)).count
+    guard cells.count == calls.count, count > 1, cells.allSatisfy({ $0.type == .string || $0.type == .number }) else { return false }
+    let field = FieldName(name)
+    if field.isKey || field.isObject { return true }
+
+    let kinds = Dictionary(grouping: calls) { function(of: $0) }.values
+    let isTime = field.isMoment || field.isStart || field.isEnd || field.isDuration
+    return count < cells.count && !field.isPlace && !isTime && kinds.contains { Set(self.cells(name, in: $0).map(\.text)).count > 1 }
+  }
+
+  /// Whether reads return what was written with the same value in a field. A faulty store may break that now and then.
+  private func separatesValues(_ name: String) -> Bool {
+    guard let argument, let returned else { return false }
+    var groups: [String: Set<String>] = [:]
+    for item in updates {
+      if let value = item[argument]?.text, let group = item[name]?.text { groups[value, default: []].insert(group) }
+    }
+    let agreements = reads.compactMap { item -> Bool? in
+      guard let group = item[name]?.text, let value = (item["\(returned).value"] ?? item[returned])?.text else { return nil }
+      return groups[value]?.contains(group)
+    }
+    return 10 * agreements.count { !$0 } <= agreements.count
+  }
+
+  // MARK: Types
+
+  /// Some stores return every value as a string. Then no read would equal any write.
+  mutating func findTypesOfValues() {
+    defer { finishTranslation() }
+    guard !sample.isTable else { return }
+    layout.comparesText = given.cells == .text
+    let writes = cells(argument, in: items.filter { [.write, .put].contains(function(of: $0)) })
+    let results = cells(returned, in: reads)
+    let types = Set(writes.map(\.type))
+    guard given.cells == nil, let type = Array(types).only, type == .number || type == .string, !results.isEmpty,
+      results.allSatisfy({ $0.type == (type == .number ? .string : .number) }),
+      !Set(writes.map(\.text)).isDisjoint(with: results.map(\.text))
+    else { return }
+    alternatives.append(
+      .init(
+        doubt: "whether a number equals a string with the same digits", own: [Option("--cells", "typed")],
+        other: [Option("--cells", "text")], isLikelier: true))
+  }
+
+  /// The translation writes the values itself, so it has to know their fields even if they are standard.
+  private mutating func finishTranslation() {
+    guard layout.translates else { return }
+    if let argument, !argument.contains(".") || sample.names.contains(argument), layout.roles[argument] == nil {
+      assign(.value, to: argument, isStandard: true)
+    }
+    if let result, layout.roles[result] == nil { assign(.result, to: result, isStandard: true) }
+    if layout.roles[named(given.fields[.value]).flatMap(\.self) ?? ""] != nil { options.fields[.value] = nil }
+  }
+}
