@@ -316,12 +316,14 @@ public final class LogTracker {
   /// Fills `target` with the states that hidden steps and then a line lead to from `source`.
   ///
   /// - Returns: The reason if it stopped early, and otherwise nil. Evaluation errors are left in `lastError`.
-  private func step(_ observation: Observation, from source: StateSet, into target: StateSet) -> Outcome? {
+  private func step(_ observation: Observation, from source: StateSet, into target: StateSet, skipsHidden: Bool = false)
+    -> Outcome?
+  {
     var source = source
     target.removeAll()
     if lastError != nil { lastError = nil }
 
-    if hiddenLimit > 0 {
+    if hiddenLimit > 0, !skipsHidden {
       let (closed, isDone, failure) = addingHidden(to: source)
       if !isDone { return options.isStopped() ? .stopped : .tooMany }
       source = closed
@@ -362,9 +364,15 @@ public final class LogTracker {
   }
 
   /// Fills `target` with the states after a line, without recording history or coverage.
-  func tryOut(_ observation: Observation, from source: StateSet, into target: StateSet) -> StateSet {
+  ///
+  /// - Parameter isLazy: Whether to take hidden steps only if the line does not fit without them.
+  func tryOut(_ observation: Observation, from source: StateSet, into target: StateSet, isLazy: Bool = false) -> StateSet {
     isTrial = true
     defer { isTrial = false }
+    if isLazy, hiddenLimit > 0 {
+      _ = step(observation, from: source, into: target, skipsHidden: true)
+      if target.count > 0 { return target }
+    }
     _ = step(observation, from: source, into: target)
     return target
   }

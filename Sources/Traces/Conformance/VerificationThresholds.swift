@@ -26,6 +26,16 @@ package struct VerificationThresholds: Sendable {
   /// search levels are being freed.
   package var trust = 8
 
+  /// Whether a search over several processes is frugal; see `CutSearch`. By default it is if states have pooled values.
+  package var isFrugal: Bool?
+  /// A frugal search stops retrying skipped orders after this many states, if they have all led to known states.
+  package var frugalConfirmation = 2_000
+  /// The number of tests after which a frugal search takes a pair of events without optional hidden steps.
+  package var trustWithoutHiddenSteps = 16
+  /// The number of tests after which a frugal search assumes that a pair of events commutes, if the pair is more than
+  /// `distrust` events before the furthest point.
+  package var frugalTrust = 100
+  package var distrust = 256
   /// How much the pool may grow before its unused values are freed. Nil if other code in the process may be using it.
   package var poolBytes: Int?
 

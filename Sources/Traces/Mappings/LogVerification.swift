@@ -18,11 +18,14 @@ package final class LogVerification {
     var hasLeapDay: Bool = false
     /// The lines at which a hasty search has got stuck. If they are nil, the search may be hasty.
     var stuckAt: String?
+    /// Whether hidden steps have to be taken as early as possible.
+    var needsHiddenSteps: Bool = false
   }
 
-  /// A hasty `CutSearch` has got stuck at some lines.
+  /// A hasty or frugal `CutSearch` has got stuck at some lines.
   struct NeedsCare: Error {
     let lines: String
+    let needsHiddenSteps: Bool
   }
 
   let follower: LogFollower
@@ -78,6 +81,7 @@ package final class LogVerification {
         next.hasLeapDay = shared.hasLeapDay
       } catch let error as NeedsCare {
         next.stuckAt = error.lines
+        next.needsHiddenSteps = manner.needsHiddenSteps || error.needsHiddenSteps
       }
       mapping = try interpreter()
       return try pass(groups, next)

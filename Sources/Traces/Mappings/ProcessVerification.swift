@@ -44,9 +44,11 @@ final class ProcessVerification {
     ) { [pass] in pass.follower.interpreter.remembersLines }
     if events.isComplete { pass.follower.mergeUnnamed() }
 
-    // A single pipe of spans cannot be read again.
+    // A single pipe of spans cannot be read again, so its search must not drop what it may need.
+    var thresholds = pass.thresholds
+    if manner.needsHiddenSteps || first != nil && events.count > thresholds.window { thresholds.isFrugal = false }
     let search = CutSearch(
-      tracker, events, pass.thresholds, isBreadthFirst: isBreadthFirst, usesTrials: !pass.request.triesAllOrders,
+      tracker, events, thresholds, isBreadthFirst: isBreadthFirst, usesTrials: !pass.request.triesAllOrders,
       isHasty: !isBreadthFirst && manner.stuckAt == nil && first == nil)
     var outcome = CutSearch.Outcome.stopped
     var impasse: Impasse?
@@ -56,7 +58,7 @@ final class ProcessVerification {
     } catch is LogSource.Stopped { outcome = .stopped }
     if impasse == nil { search.adoptBest() }
     let nextLines = search.nextEvents.prefix(8).map { "\($0.file):\($0.line)" }.joined(separator: ", ")
-    if outcome == .needsCare { throw LogVerification.NeedsCare(lines: nextLines) }
+    if outcome == .needsCare { throw LogVerification.NeedsCare(lines: nextLines, needsHiddenSteps: search.needsCoveredNodes) }
     pass.noteUnchecked(
       search.eventsLeft.lazy.filter { !$0.isSkipped && $0 !== impasse?.blamed }.map { ($0.file, $0.observation) })
 

@@ -11,6 +11,10 @@ final class CommutationTrials {
   private let events: ConcurrentEvents
   private let thresholds: VerificationThresholds
   private let words: Int
+  /// Nil unless the search is frugal.
+  private let pairs: PairRecord?
+  /// Set while the search puts hidden steps off. A trial then does the same.
+  @exclusivity(unchecked) var hiddenSteps: HiddenClosure?
   /// Beyond this limit, the events are assumed not to commute.
   private static let maxStates = 64
 
@@ -38,7 +42,8 @@ final class CommutationTrials {
   /// The tracker's result for one step, before the states that have broken a property are left out.
   private let unfiltered: StateSet
 
-  init(_ tracker: LogTracker, _ events: ConcurrentEvents, _ thresholds: VerificationThresholds) {
+  init(_ tracker: LogTracker, _ events: ConcurrentEvents, _ thresholds: VerificationThresholds, isFrugal: Bool) {
+    pairs = isFrugal ? PairRecord(tracker) : nil
     self.tracker = tracker
     self.events = events
     self.thresholds = thresholds
@@ -53,18 +58,19 @@ final class CommutationTrials {
 
   deinit { free(record) }
 
-  private func step(_ event: LoggedEvent, from source: StateSet, into target: StateSet, evenIfBroken: Bool) {
-    let reached = event.isSkipped ? source : tracker.tryOut(event.observation, from: source, into: unfiltered)
+  private func step(_ event: LoggedEvent, from source: StateSet, into target: StateSet, evenIfBroken: Bool, isLazy: Bool) {
+    let reached =
+      event.isSkipped ? source : tracker.tryOut(event.observation, from: source, into: unfiltered, isLazy: isLazy)
     target.removeAll()
     for index in 0..<reached.count where evenIfBroken || !reached.note(index).isBroken {
       _ = target.insert(reached[index])
     }
   }
 
-  func fits(_ event: LoggedEvent, in state: UnsafePointer<UInt64>, evenIfBroken: Bool) -> Bool {
+  func fits(_ event: LoggedEvent, in state: UnsafePointer<UInt64>, evenIfBroken: Bool, isLazy: Bool = false) -> Bool {
     beforeEvent.removeAll()
     _ = beforeEvent.insert(state)
-    step(event, from: beforeEvent, into: afterEvent, evenIfBroken: evenIfBroken)
+    step(event, from: beforeEvent, into: afterEvent, evenIfBroken: evenIfBroken, isLazy: isLazy)
     return afterEvent.count > 0
   }
 
@@ -76,7 +82,7 @@ final class CommutationTrials {
     let others = events.next(at: cut).map(\.process).filter { $0 != event.process }
     var isCutShort = false
     for only in [nil] + (others.count > 1 ? others : []) {
-      guard fits(event, in: state, evenIfBroken: evenIfBroken),
+      guard fits(event, in: state, evenIfBroken: evenIfBroken, isLazy: hiddenSteps != nil),
         commutes(event, at: cut, with: only, evenIfBroken: evenIfBroken, &isCutShort)
       else { return false }
     }
@@ -110,22 +116,28 @@ final class CommutationTrials {
           isCutShort = true
           return false
         }
-        step(other, from: without, into: next, evenIfBroken: evenIfBroken)
+        step(other, from: without, into: next, evenIfBroken: evenIfBroken, isLazy: hiddenSteps != nil)
         return next.count > 0
       }
       guard let other else { return true }
 
       cut[other.process] += 1
       swap(&without, &next)
-      step(other, from: with, into: next, evenIfBroken: evenIfBroken)
+      step(other, from: with, into: next, evenIfBroken: evenIfBroken, isLazy: hiddenSteps != nil)
       swap(&with, &next)
-      step(event, from: without, into: afterLateEvent, evenIfBroken: evenIfBroken)
 
+      // The other event may have enabled a hidden step that this event disables.
+      let shape = pairs?.pair(event, other) ?? 0
+      let isLazy = hiddenSteps != nil && pairs?.hasPassed(shape, thresholds.trustWithoutHiddenSteps) == true
+      step(event, from: without, into: afterLateEvent, evenIfBroken: evenIfBroken, isLazy: isLazy)
+
+      func includesLateStates(_ set: StateSet) -> Bool {
+        (0..<afterLateEvent.count).allSatisfy { set.index(of: afterLateEvent[$0]) != nil }
+      }
       let agrees =
         (1...Self.maxStates).contains(with.count) && without.count <= Self.maxStates
-        && (0..<afterLateEvent.count).allSatisfy {
-          !with.insert(afterLateEvent[$0]).isNew
-        }
+        && (includesLateStates(with) || hiddenSteps.map { includesLateStates($0.closure(of: with)) } == true)
+      pairs?.note(shape, agrees: agrees)
       if let pair = pair(event, other), record[pair] != Self.failed {
         record[pair] = agrees ? min(record[pair] + 1, Self.failed - 1) : Self.failed
       }
@@ -138,11 +150,9 @@ final class CommutationTrials {
 
   /// Whether the event can be assumed to commute without a test. Events of its kind must have passed many tests, and
   /// failed none, against each kind of event that can precede it.
-  func isTrusted(_ event: LoggedEvent, at cut: Cut) -> Bool {
+  func isTrusted(_ event: LoggedEvent, at cut: Cut, isSettling: Bool) -> Bool {
     var isCutShort = false
     let length = length
-    let row = event.kind ?? kind(of: event)
-    guard row < Self.maxKinds else { return false }
     for number in events.processes.indices where number != event.process {
       let process = events.processes[number]
       var index = Int(cut[number])
@@ -151,10 +161,11 @@ final class CommutationTrials {
           isCutShort = true
           break
         }
-        let column = other.kind ?? kind(of: other)
-        guard column < Self.maxKinds else { return false }
-        let count = record[row * Self.maxKinds + column]
-        if count < thresholds.trust || count == Self.failed { return false }
+        let count = isSettling ? pair(event, other).map { record[$0] } ?? 0 : 0
+        guard
+          count >= thresholds.trust && count != Self.failed
+            || pairs.map({ $0.hasPassed($0.pair(event, other), thresholds.frugalTrust) }) == true
+        else { return false }
         index += 1
       }
     }

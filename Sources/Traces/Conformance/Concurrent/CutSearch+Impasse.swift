@@ -202,7 +202,7 @@ extension CutSearch {
     var cut = start
     func follow(_ observation: Observation) -> Bool {
       guard states.count <= 1000, !tracker.isStopped else { return false }
-      let next = tracker.tryOut(observation, from: states, into: StateSet(words: stateWords))
+      let next = tracker.tryOut(observation, from: states, into: StateSet(words: stateWords), isLazy: isFrugal)
       if next.count > 0 { states = next }
       return next.count > 0
     }

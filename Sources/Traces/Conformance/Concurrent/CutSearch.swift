@@ -1,4 +1,5 @@
 import DistCheckKernel
+import DistCheckSystem
 
 /// Looks for an order of the events of several processes that is a behaviour of the specification.
 ///
@@ -10,6 +11,10 @@ import DistCheckKernel
 ///
 /// If an event commutes with all events that can come before it, one order is enough (see `CommutationTrials`). Before
 /// the search gives up, it spends a limited amount of work on the orders that it skipped for that reason.
+///
+/// A step on Swift's collections costs about thirty times as much as one on bounded types, so such a search is *frugal*.
+/// It puts hidden steps off (see `HiddenClosure`), trusts pairs of events that have often commuted (see `PairRecord`),
+/// and stops retrying skipped orders early if they lead to nothing new.
 package final class CutSearch {
   package enum Outcome: Equatable {
     case accepted
@@ -17,7 +22,7 @@ package final class CutSearch {
     case stuck
     case tooMany
     case stopped
-    /// A hasty search has got stuck, and may need the nodes that it has dropped.
+    /// A hasty or frugal search has got stuck, and may need the nodes that it has dropped.
     case needsCare
   }
 
@@ -27,6 +32,8 @@ package final class CutSearch {
     @exclusivity(unchecked) var open: [Task] = []
     /// The nodes at which some event orders were skipped, because the events appeared to commute.
     @exclusivity(unchecked) var deferred: [Int32] = []
+    /// The nodes that were not opened, because hidden steps lead to them from other nodes with the same cut.
+    @exclusivity(unchecked) var covered: [Int32] = []
     /// For each node whose behaviour violates a property, the event that caused the violation and the search level
     /// after that event.
     @exclusivity(unchecked) var breaks: [Int: (event: LoggedEvent?, level: Int)] = [:]
@@ -47,6 +54,13 @@ package final class CutSearch {
   private let isBreadthFirst: Bool
   private let usesTrials: Bool
   private let isHasty: Bool
+  let isFrugal: Bool
+  /// Whether a freed level had covered nodes.
+  @exclusivity(unchecked) private var hasDroppedCovered = false
+  /// Whether the search has found that it may need those. It then has to start again, and must not be frugal.
+  @exclusivity(unchecked) package private(set) var needsCoveredNodes = false
+  /// Whether a skipped order has led to a new state at the furthest point.
+  @exclusivity(unchecked) private var isSurprised = false
   let stateWords: Int
   private let cutWords: Int
   private let limit: Int
@@ -67,9 +81,8 @@ package final class CutSearch {
   @exclusivity(unchecked) private var nodeCount = 0
   /// Counts of the search nodes created: in total, by `settle()`, and up to the last increase of `deepest`.
   @exclusivity(unchecked) private var added = (all: 0, settling: 0, atProgress: 0)
-  /// The node count (`added.all`) at which to stop retrying the event orders that were skipped. Nil until that phase
-  /// begins.
-  @exclusivity(unchecked) private var confirmationEnd: Int?
+  /// The node count (`added.all`) at which the search began to retry the event orders that were skipped. Nil until then.
+  @exclusivity(unchecked) private var confirmationStart: Int?
 
   /// Whether some event orders were skipped, because the events commuted when they were tested.
   @exclusivity(unchecked) package private(set) var isReduced = false
@@ -104,7 +117,9 @@ package final class CutSearch {
     self.isBreadthFirst = isBreadthFirst
     self.usesTrials = usesTrials
     self.isHasty = isHasty
-    trials = CommutationTrials(tracker, events, thresholds)
+    isFrugal = usesTrials && !isBreadthFirst && thresholds.isFrugal ?? tracker.system.hasPooledValues
+    trials = CommutationTrials(tracker, events, thresholds, isFrugal: isFrugal)
+    if isFrugal, tracker.options.hidden.limit > 0 { trials.hiddenSteps = HiddenClosure(tracker) }
     stateWords = tracker.system.layout.words
     cutWords = events.capacity / 2 + 1
     limit = min(tracker.options.maxStates, tracker.options.memory / (16 * (stateWords + cutWords) + 64))
@@ -133,7 +148,8 @@ package final class CutSearch {
 
   package func run() throws -> Outcome {
     let outcome = try search()
-    return isHasty && isTruncated && (outcome == .stuck || outcome == .tooMany) ? .needsCare : outcome
+    let hasFailed = outcome == .stuck || outcome == .tooMany
+    return hasFailed && (isHasty && isTruncated || needsCoveredNodes) ? .needsCare : outcome
   }
 
   private func search() throws -> Outcome {
@@ -148,13 +164,14 @@ package final class CutSearch {
       if tracker.sweeper?.isDue == true, goal == nil { sweep() }
       if isHasty, isTruncated, added.all - added.atProgress > thresholds.haste { return .needsCare }
 
-      if let end = confirmationEnd, added.all > end || nodeCount > limit / 2 {
+      let confirmation = isFrugal && !isSurprised ? thresholds.frugalConfirmation : thresholds.confirmation
+      if let start = confirmationStart, added.all - start > confirmation || nodeCount > limit / 2 {
         isReduced = true
         return .stuck
       }
 
       let isCrowded = deepest - lowest > thresholds.window || nodeCount > limit / 2
-      if isCrowded, lowest < deepest, goal == nil, confirmationEnd == nil {
+      if isCrowded, lowest < deepest, goal == nil, confirmationStart == nil {
         try settle()
       } else if nodeCount > limit || isTruncated && added.all - added.atProgress > 2 * limit {
         return .tooMany
@@ -189,6 +206,7 @@ package final class CutSearch {
     }
 
     if !first.deferred.isEmpty { isReduced = true }
+    if !first.covered.isEmpty { hasDroppedCovered = true }
     if lowest % 256 == 0 || thresholds.window < 256 { releaseEvents(before: first) }
     nodeCount -= first.nodes.count
     // Reuse only small levels, so that the memory of large levels is released.
@@ -222,7 +240,7 @@ package final class CutSearch {
   private func confirm() throws -> Bool {
     while topDeferred > lowest, level(topDeferred).deferred.isEmpty { topDeferred -= 1 }
     guard let node = level(topDeferred).deferred.popLast() else { return false }
-    confirmationEnd = confirmationEnd ?? added.all + thresholds.confirmation
+    confirmationStart = confirmationStart ?? added.all
     let number = topDeferred
     for event in events.next(at: cut(of: level(number).nodes[Int(node)])) {
       try take(event, from: Int(node), at: number)
@@ -238,9 +256,10 @@ package final class CutSearch {
     let state = level.nodes[node]
     let cut = cut(of: level.nodes[node])
 
-    if task.first >= 0, usesTrials, isSettling,
+    let isFarBehind = isFrugal && confirmationStart == nil && deepest - number > thresholds.distrust
+    if task.first >= 0, usesTrials, isSettling || isFarBehind,
       let first = events.processes[Int(task.first)][Int(cut[Int(task.first)])],
-      trials.isTrusted(first, at: cut)
+      trials.isTrusted(first, at: cut, isSettling: isSettling)
     {
       return postpone(node, at: number)
     }
@@ -252,7 +271,7 @@ package final class CutSearch {
 
     let others = candidates.filter { $0.process != task.first }
     let isBroken = level.nodes.note(node).isBroken
-    if usesTrials, confirmationEnd == nil {
+    if usesTrials, confirmationStart == nil {
       // If no other event matches in this state, there is no alternative order to try.
       guard others.contains(where: { trials.fits($0, in: state, evenIfBroken: true) }) else { return }
       let all = candidates.filter { $0.process == task.first } + others
@@ -273,6 +292,20 @@ package final class CutSearch {
         open(Task(node: Int32(node), first: Int32(event.process)), at: number)
       }
       return
+    }
+    // A retry of skipped orders takes the covered nodes too.
+    guard confirmationStart == nil, let hiddenSteps = trials.hiddenSteps else { return }
+    if hiddenSteps.mayEnable(candidates, in: level(number).nodes[node]) { openCovered() }
+  }
+
+  /// Stops putting hidden steps off, because an event may need some that have to be taken early.
+  private func openCovered() {
+    trials.hiddenSteps = nil
+    isSurprised = true
+    needsCoveredNodes = hasDroppedCovered
+    for number in lowest...highest {
+      for node in level(number).covered { open(Task(node: node), at: number) }
+      level(number).covered = []
     }
   }
 
@@ -315,8 +348,9 @@ package final class CutSearch {
     UnsafeMutablePointer(mutating: cut(of: scratch))[event.process] += 1
 
     var fits = false
+    let covered = reached.count > 1 && goal == nil ? trials.hiddenSteps?.covered(among: reached) : nil
     // Add the nodes in reverse, because the last node opened is expanded first.
-    for index in (0..<reached.count).reversed() {
+    for index in (0..<reached.count).reversed() where covered?[index] != true {
       let next = reached.note(index)
       scratch.update(from: reached[index], count: stateWords)
       trials.noteChange(by: event.process, from: origin, to: scratch)
@@ -325,10 +359,16 @@ package final class CutSearch {
       if !next.isBroken { events.noteExplained(event) }
       fits = fits || !next.isBroken || goal != nil
     }
+    for index in 0..<reached.count where covered?[index] == true {
+      scratch.update(from: reached[index], count: stateWords)
+      add(reached.note(index), to: number + 1, isCovered: true, brokenBy: nil)
+    }
     return fits
   }
 
-  private func add(_ note: StateSet.Note, to number: Int, brokenBy cause: @autoclosure () -> (LoggedEvent?, Int)?) {
+  private func add(_ note: StateSet.Note, to number: Int, isCovered: Bool = false,
+    brokenBy cause: @autoclosure () -> (LoggedEvent?, Int)?
+  ) {
     if number > highest { levels.append(newLevel()) }
     let level = level(number)
     let before = level.nodes.count
@@ -349,13 +389,27 @@ package final class CutSearch {
       return
     }
 
+    guard !isCovered else {
+      level.covered.append(Int32(node))
+      return postpone(node, at: number)
+    }
+
+    if number >= deepest, confirmationStart != nil, !isKnown(node, at: number) { isSurprised = true }
     if number > deepest {
       deepest = number
       added.atProgress = added.all
-      confirmationEnd = nil
+      confirmationStart = nil
     }
     if number == events.count && events.isComplete { found = (number, node) }
     open(Task(node: Int32(node)), at: number)
+  }
+
+  /// Whether hidden steps lead to a node from the first one of its level. Without a limit they would lead to any state
+  /// that only has more of them behind it.
+  private func isKnown(_ node: Int, at number: Int) -> Bool {
+    let nodes = level(number).nodes
+    guard node > 0, memcmp(cut(of: nodes[0]), cut(of: nodes[node]), 8 * cutWords) == 0 else { return false }
+    return trials.hiddenSteps?.leads(from: nodes[0], to: nodes[node]) == true
   }
 
   private func newLevel() -> Level {
@@ -365,6 +419,7 @@ package final class CutSearch {
     level.nodes.removeAll()
     level.open.removeAll(keepingCapacity: true)
     level.deferred.removeAll(keepingCapacity: true)
+    level.covered.removeAll(keepingCapacity: true)
     if !level.breaks.isEmpty { level.breaks = [:] }
     return level
   }
@@ -376,11 +431,13 @@ package final class CutSearch {
   /// - Returns: Whether one of them reaches `cut`. Its node is then stored in `found`.
   func followBroken(to cut: [UInt32]) throws -> Bool {
     goal = cut
-    confirmationEnd = nil
+    trials.hiddenSteps = nil
+    confirmationStart = nil
     openCount = 0
     for number in lowest...highest {
       level(number).open = []
       level(number).deferred = []
+      level(number).covered = []
     }
     for number in lowest...highest {
       for node in level(number).breaks.keys.sorted() where level(number).nodes.note(node).isBroken {

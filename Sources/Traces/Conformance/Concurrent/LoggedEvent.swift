@@ -33,6 +33,7 @@ package final class LoggedEvent {
   /// The event's kind in `CommutationTrials`. Events of one kind have the same process, steps, arguments and field
   /// names.
   @exclusivity(unchecked) var kind: Int?
+  @exclusivity(unchecked) var shape: PairRecord.Shape?
 
   package init(
     _ observation: Observation, isSkipped: Bool, process: String, time: Double?, clock: [String: Int]?, sent: [String],

@@ -1,0 +1,66 @@
+import DistCheckKernel
+
+/// Finds the states that hidden steps alone lead to.
+///
+/// A hidden step that could as well come after an event need not be taken before it. Taking it early matters only if
+/// a later event needs more hidden steps than the mapping allows between two lines.
+final class HiddenClosure {
+  /// Beyond this many states, the hidden steps are assumed to lead anywhere.
+  private static var maxStates: Int { 1_000 }
+
+  private let tracker: LogTracker
+  private var noStep: Observation = Observation()
+  private let sources: StateSet
+  private let reached: StateSet
+
+  init(_ tracker: LogTracker) {
+    self.tracker = tracker
+    noStep.alternatives = [[]]
+    sources = StateSet(words: tracker.system.layout.words)
+    reached = StateSet(words: tracker.system.layout.words)
+  }
+
+  /// The states after as many hidden steps as may come between two lines. The result is valid until the next call.
+  func closure(of states: StateSet) -> StateSet { tracker.tryOut(noStep, from: states, into: reached) }
+
+  /// For each state, whether hidden steps lead to it from an earlier one, without violating a property.
+  func covered(among states: StateSet) -> [Bool] {
+    sources.removeAll()
+    var isStale = false
+    return (0..<states.count).map { index in
+      guard !states.note(index).isBroken else { return false }
+      if isStale { _ = closure(of: sources) }
+      isStale = false
+      if sources.count > 0, let known = reached.index(of: states[index]), !reached.note(known).isBroken { return true }
+      _ = sources.insert(states[index])
+      isStale = true
+      return false
+    }
+  }
+
+  /// Whether one of the events might fit after any number of hidden steps.
+  func mayEnable(_ events: [LoggedEvent], in state: UnsafePointer<UInt64>) -> Bool {
+    guard let all = everything(after: state) else { return true }
+    return events.contains { tracker.tryOut($0.observation, from: all, into: reached, isLazy: true).count > 0 }
+  }
+
+  /// Whether any number of hidden steps is known to lead from one state to another.
+  func leads(from state: UnsafePointer<UInt64>, to other: UnsafePointer<UInt64>) -> Bool {
+    everything(after: state)?.index(of: other) != nil
+  }
+
+  /// The states after any number of hidden steps, or nil if there are too many.
+  private func everything(after state: UnsafePointer<UInt64>) -> StateSet? {
+    let all = StateSet(words: sources.words)
+    _ = all.insert(state)
+    var expanded = 0
+    while expanded < all.count {
+      guard all.count <= Self.maxStates, !tracker.isStopped else { return nil }
+      sources.removeAll()
+      for index in expanded..<all.count { _ = sources.insert(all[index]) }
+      expanded = all.count
+      for index in 0..<closure(of: sources).count { _ = all.insert(reached[index]) }
+    }
+    return all
+  }
+}
