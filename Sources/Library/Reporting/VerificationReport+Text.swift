@@ -53,7 +53,8 @@ extension VerificationReport {
     case "unchecked" where trace != nil: "the log leads to a failure, but a gap in the log may be the cause"
     case "unchecked" where files.allSatisfy({ $0.checked == 0 }): "the log is cut off before its first event"
     case _ where rejection != nil:
-      (stopReason == "time" ? "out of time; " : "") + "no event order tried so far explains \(rejection!.place.text(withFile: true)), but not all orders were tried"
+      (stopReason == "time" ? "out of time; " : "")
+        + "no event order tried so far explains \(rejection!.place.text(withFile: true)), but not all orders were tried"
     case "states":
       "more than \(grouped(limit ?? mostStates)) states fit the next line; \(progress); see --max-states"
     case "memory": "out of memory; \(progress); see --memory"

@@ -170,8 +170,9 @@ public final class LogTracker {
   }
 
   /// - Parameter abridgesWideActions: Whether an action with very many instances gets one entry, without arguments.
-  func enabledSteps(limit: Int, ofFirst states: Int, abridgesWideActions: Bool) -> [(action: String, arguments: [Value])]
-  {
+  func enabledSteps(limit: Int, ofFirst states: Int, abridgesWideActions: Bool) -> [(
+    action: String, arguments: [Value]
+  )] {
     refreshShown()
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
@@ -366,7 +367,9 @@ public final class LogTracker {
   /// Fills `target` with the states after a line, without recording history or coverage.
   ///
   /// - Parameter isLazy: Whether to take hidden steps only if the line does not fit without them.
-  func tryOut(_ observation: Observation, from source: StateSet, into target: StateSet, isLazy: Bool = false) -> StateSet {
+  func tryOut(_ observation: Observation, from source: StateSet, into target: StateSet, isLazy: Bool = false)
+    -> StateSet
+  {
     isTrial = true
     defer { isTrial = false }
     if isLazy, hiddenLimit > 0 {

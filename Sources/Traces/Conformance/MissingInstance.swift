@@ -23,7 +23,9 @@ struct MissingInstance {
     let outside = parametersOutsideConstants
     if !outside.isEmpty { return explain(outside) }
 
-    guard let last = pattern.arguments.lastIndex(where: { $0 != .unknown }), let wanted = logged(last) else { return [] }
+    guard let last = pattern.arguments.lastIndex(where: { $0 != .unknown }), let wanted = logged(last) else {
+      return []
+    }
     let (lack, others) =
       action.networkOffset != nil || action.choiceOffset != nil
       ? ("is not in flight", "in flight") : ("is not among the choices in this state", "that can be chosen")
@@ -32,7 +34,9 @@ struct MissingInstance {
     }
     let nearest = nearest(to: wanted, at: last)
     let list = nearest.map(Self.text).joined(separator: ", ")
-    return ["\(Self.text(wanted)) \(lack)", nearest.isEmpty ? "there is none \(others)" : "the nearest \(others): \(list)"]
+    return [
+      "\(Self.text(wanted)) \(lack)", nearest.isEmpty ? "there is none \(others)" : "the nearest \(others): \(list)",
+    ]
   }
 
   /// A message with many entries would otherwise fill the screen.
@@ -58,7 +62,9 @@ struct MissingInstance {
 
   private func explain(_ outside: [Int]) -> [String] {
     let lacks = outside.compactMap { parameter in
-      logged(parameter).map { "\(Self.text($0)) is not among the values that the specification lists for parameter \(parameter)" }
+      logged(parameter).map {
+        "\(Self.text($0)) is not among the values that the specification lists for parameter \(parameter)"
+      }
     }
     guard tracker.canOpenParameters, action.canTakeLoggedInstances,
       outside.allSatisfy({ action.domains?.constants[$0].substitute != nil })

@@ -35,7 +35,9 @@ public struct Observation {
     for step in alternatives.joined() {
       for case .bytes(let image) in step.arguments {
         image.withUnsafeBytes { bytes in
-          for word in 0..<bytes.count / 8 { roots.append(bytes.loadUnaligned(fromByteOffset: 8 * word, as: UInt64.self)) }
+          for word in 0..<bytes.count / 8 {
+            roots.append(bytes.loadUnaligned(fromByteOffset: 8 * word, as: UInt64.self))
+          }
         }
       }
     }

@@ -57,7 +57,9 @@ final class HistoryChecker {
       let other = checker.verdict(for: model, isStopped: isStopped)
       if case .unknown = other, isStopped() { return other }
       if rival.role == .otherReading {
-        if other.isOpen || other.isHolding != verdict.isHolding { gaps.append(HistoryGap(rival.question, readings: rival.readings)) }
+        if other.isOpen || other.isHolding != verdict.isHolding {
+          gaps.append(HistoryGap(rival.question, readings: rival.readings))
+        }
         continue
       }
       if rival.role != .alternative {

@@ -42,7 +42,9 @@ extension LogReader {
   /// Salvages the complete records from a truncated telemetry batch. Other documents are ignored.
   func keepRecords(ofCutBatch document: JSONSplitter.Document) {
     let batch = LogRecord()
-    guard let bytes = JSONFragment.closing(document.bytes[...], afterElementOf: ["spans", "logRecords", "log_records", "logs"]),
+    guard
+      let bytes = JSONFragment.closing(
+        document.bytes[...], afterElementOf: ["spans", "logRecords", "log_records", "logs"]),
       parse(bytes, into: batch, line: document.line) == nil, OpenTelemetry.isBatch(batch.root)
     else { return }
     cutBatches.append(batch)

@@ -228,7 +228,8 @@ final class LineVerification {
     // A lost line is replaced with one arbitrary step. That is not enough if lines can stand for several steps, if the
     // mapping keeps state between lines, or if the step may have had any arguments.
     let interpreter = pass.follower.interpreter
-    let trustsSubstitutes = !interpreter.remembersLines && !interpreter.context.hasSequences
+    let trustsSubstitutes =
+      !interpreter.remembersLines && !interpreter.context.hasSequences
       && pass.follower.openParameters?.isEmpty != false
     let position = source.position(file: line.place.file, line: line.place.line)
     pass.doubtFailure(

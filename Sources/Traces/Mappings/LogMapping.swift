@@ -204,8 +204,9 @@ public struct LogPreview {
         names.append(try value.name)
         // Stop early: no type can have this many identities, and reading millions of names would take minutes.
         if names.count > 65_535 {
-          throw value.error("the field has more than 65,535 distinct names, which exceeds the maximum model size; "
-            + "for request ids, see `openParameters` in distcheck help logs")
+          throw value.error(
+            "the field has more than 65,535 distinct names, which exceeds the maximum model size; "
+              + "for request ids, see `openParameters` in distcheck help logs")
         }
       }
       return true

@@ -67,7 +67,8 @@ package final class LogSource {
     }
   }
 
-  private init(_ files: [File], _ shared: LogFileContext.Shared, readsSpanEvents: Bool, isStopped: @escaping () -> Bool) {
+  private init(_ files: [File], _ shared: LogFileContext.Shared, readsSpanEvents: Bool, isStopped: @escaping () -> Bool)
+  {
     self.files = files
     self.readsSpanEvents = readsSpanEvents
     self.isStopped = isStopped

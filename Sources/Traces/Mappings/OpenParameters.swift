@@ -39,7 +39,8 @@ struct OpenParameters {
     }
     if case .ordinals = action.identity { return false }
     guard action.outcomes == nil else { throw failure("\(action.name) draws random values, so it cannot be opened") }
-    guard let domain = action.domains?.constants.dropFirst(position).first, domain.count == 0 || domain.substitute != nil
+    guard let domain = action.domains?.constants.dropFirst(position).first,
+      domain.count == 0 || domain.substitute != nil
     else { throw failure("\(parameter) cannot be opened, because it is not a `for:` parameter of an Action") }
 
     guard domain.count > 0 else { throw failure("the specification must list at least one value for \(parameter)") }
@@ -49,7 +50,9 @@ struct OpenParameters {
     return true
   }
 
-  private static func failure(_ reason: String) -> LogFailure { .mapping("openParameters: \(reason)", at: LogError("")) }
+  private static func failure(_ reason: String) -> LogFailure {
+    .mapping("openParameters: \(reason)", at: LogError(""))
+  }
 
   mutating func note(hidden actions: [Int]) {
     guard let action = actions.first(where: { !positions[$0].isEmpty }) else { return }
@@ -58,7 +61,8 @@ struct OpenParameters {
 
   mutating func note(_ observation: Observation, in record: LogRecord) {
     guard doubt == nil else { return }
-    for step in observation.alternatives.isEmpty ? [StepPattern(action: nil)] : Array(observation.alternatives.joined()) {
+    for step in observation.alternatives.isEmpty ? [StepPattern(action: nil)] : Array(observation.alternatives.joined())
+    {
       for action in step.action.map({ $0..<$0 + 1 }) ?? names.indices {
         let unknown = positions[action].first { step.arguments.dropFirst($0).first ?? .unknown == .unknown }
         guard let unknown else { continue }

@@ -58,7 +58,9 @@ final class ProcessVerification {
     } catch is LogSource.Stopped { outcome = .stopped }
     if impasse == nil { search.adoptBest() }
     let nextLines = search.nextEvents.prefix(8).map { "\($0.file):\($0.line)" }.joined(separator: ", ")
-    if outcome == .needsCare { throw LogVerification.NeedsCare(lines: nextLines, needsHiddenSteps: search.needsCoveredNodes) }
+    if outcome == .needsCare {
+      throw LogVerification.NeedsCare(lines: nextLines, needsHiddenSteps: search.needsCoveredNodes)
+    }
     pass.noteUnchecked(
       search.eventsLeft.lazy.filter { !$0.isSkipped && $0 !== impasse?.blamed }.map { ($0.file, $0.observation) })
 

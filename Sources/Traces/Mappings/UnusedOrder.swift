@@ -30,14 +30,18 @@ struct UnusedOrder {
     for id in event.sent {
       sent.insert(id.hashValue)
       guard let line = early[id] else { continue }
-      firstContradiction = ("message \(id) is received in line \(line), before it is sent in line \(record.line)", false)
+      firstContradiction = (
+        "message \(id) is received in line \(line), before it is sent in line \(record.line)", false
+      )
     }
     for id in event.received where !sent.contains(id.hashValue) && early[id] == nil { early[id] = record.line }
   }
 
   private mutating func note(_ time: Double, line: Int) {
     if firstContradiction == nil, let lastTime, time < lastTime.time {
-      firstContradiction = ("line \(line) has an earlier timestamp than line \(lastTime.line), but was checked after it", true)
+      firstContradiction = (
+        "line \(line) has an earlier timestamp than line \(lastTime.line), but was checked after it", true
+      )
     }
     latestTime = max(latestTime, time)
     largestStepBack = max(largestStepBack, latestTime - time)

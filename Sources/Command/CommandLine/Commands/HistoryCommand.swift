@@ -30,7 +30,8 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
       valueName: "name"))
   var models: [String] = []
 
-  @Flag(help: "Check the files as parts of one history, such as one file for each client. (default: check each separately)")
+  @Flag(
+    help: "Check the files as parts of one history, such as one file for each client. (default: check each separately)")
   var join: Bool = false
 
   @OptionGroup(title: "How to read the file") var reading: HistoryReadingOptions
@@ -63,7 +64,9 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
         anomalies
         """)
     }
-    if picture != nil && histories.count > 1 { throw ValidationError("--svg draws a single history; give only one file") }
+    if picture != nil && histories.count > 1 {
+      throw ValidationError("--svg draws a single history; give only one file")
+    }
     if paths.count(where: { $0 == "-" }) > 1 { throw ValidationError("-: standard input can be read only once") }
     let inputs = paths + [reading.object].compactMap { $0 }
     try reports.validate(inputs: inputs)
@@ -90,7 +93,8 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
         if file.status == .inconclusive, report.canAcceptGaps { gaps += report.gaps }
         if file.status == .inconclusive, readings.isEmpty {
           let first = report.gaps.first { !$0.readings.isEmpty }?.readings ?? []
-          readings = report.gaps.map(\.readings).filter { $0.contains(where: first.contains) }.flatMap(\.self).withoutRepetitions
+          readings =
+            report.gaps.map(\.readings).filter { $0.contains(where: first.contains) }.flatMap(\.self).withoutRepetitions
         }
       }
     } catch let error as CommandError {

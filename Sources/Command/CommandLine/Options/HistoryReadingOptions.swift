@@ -70,7 +70,8 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     name: .customLong("error"), parsing: .singleValue,
     help: ArgumentHelp(
-      "How to interpret error messages and statuses that contain this text: \(Self.meanings).", valueName: "text=meaning"),
+      "How to interpret error messages and statuses that contain this text: \(Self.meanings).",
+      valueName: "text=meaning"),
     transform: { text in
       guard let sign = text.lastIndex(of: "="), case let meaning = String(text[sign...].dropFirst()),
         ErrorMeaning(rawValue: meaning) != nil || meaning == ReadingOptions.success
@@ -93,8 +94,10 @@ struct HistoryReadingOptions: ParsableArguments {
 
   private static let types =
     RecordedHistory.ObjectType.allCases.map(\.rawValue) + [RecordedHistory.Workload.uniqueIDs, .kafka].map(\.rawValue)
-  private static let meanings: String = (ErrorMeaning.allCases.map(\.rawValue) + [ReadingOptions.success]).joined(separator: ", ")
-  private static let roles: [String] = ReadingOptions.Field.allCases.map(\.rawValue) + ReadingOptions.Role.allCases.map(\.rawValue)
+  private static let meanings: String = (ErrorMeaning.allCases.map(\.rawValue) + [ReadingOptions.success]).joined(
+    separator: ", ")
+  private static let roles: [String] =
+    ReadingOptions.Field.allCases.map(\.rawValue) + ReadingOptions.Role.allCases.map(\.rawValue)
   private static let fieldNames: String = roles.joined(separator: ", ")
 
   func validate() throws {

@@ -103,7 +103,9 @@ package final class InstanceFinder {
   }
 
   private func has(_ arguments: ArraySlice<Argument>, _ ordinal: Int, in state: UnsafeRawPointer) -> Bool {
-    arguments.indices.allSatisfy { arguments[$0] == nil || action.argument($0, of: ordinal, in: state) == arguments[$0] }
+    arguments.indices.allSatisfy {
+      arguments[$0] == nil || action.argument($0, of: ordinal, in: state) == arguments[$0]
+    }
   }
 
   /// The instances of one owner whose later parameters have the known arguments.

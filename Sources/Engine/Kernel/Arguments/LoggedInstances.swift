@@ -18,9 +18,11 @@ package final class LoggedInstances {
 
   fileprivate init(_ domains: ParameterDomains, openParameters: Set<Int>) {
     self.openParameters = openParameters
-    let parameters = domains.constants.map { ($0.substitute, $0.size) } + [domains.chosen].compactMap {
-      $0.map { ($0.substitute, $0.size) }
-    }
+    let parameters =
+      domains.constants.map { ($0.substitute, $0.size) }
+      + [domains.chosen].compactMap {
+        $0.map { ($0.substitute, $0.size) }
+      }
     substitutions = parameters.map(\.0)
     var words = 1
     offsets = parameters.map { _, size in

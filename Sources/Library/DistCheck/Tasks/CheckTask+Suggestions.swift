@@ -24,7 +24,8 @@ extension CheckTask {
   /// them out.
   func tryNetworkSets(after result: CheckResult, _ checker: Checker) -> Checker.NetworkSetTrial? {
     guard let reason = result.stopReason, [.timeout, .interrupt, .memory].contains(reason),
-      result.verdict == .inconclusive, !result.isComplete, result.distinctStates >= 1_000, checker.mayFinishWithNetworkSets
+      result.verdict == .inconclusive, !result.isComplete, result.distinctStates >= 1_000,
+      checker.mayFinishWithNetworkSets
     else { return nil }
     if reason != .memory { SideBudget.current.allow(.seconds(reason == .interrupt ? 1 : 4)) }
     return checker.tryNetworkSets(within: .seconds(5))

@@ -137,7 +137,9 @@ final class TableCoder<Values: Collection>: CollectionCoder<Values> {
     let codec = codecs[0].unsafelyUnwrapped
     let stride = codec.stride
     return withScratch(storage.count * stride) { copies in
-      storage.forEachBucket(isSet: isSet) { bucket, position in copy(bucket, of: storage, to: copies + position &* stride) }
+      storage.forEachBucket(isSet: isSet) { bucket, position in
+        copy(bucket, of: storage, to: copies + position &* stride)
+      }
       return codec.number(overwriting: copies, count: storage.count, isSorted: true, cache, mayBeDraft: mayBeDraft)
     }
   }

@@ -28,10 +28,11 @@ struct ContentEdit {
       var count = content.size / stride
       func start(of image: [UInt8]) -> UnsafeMutableRawPointer {
         // This is the order of `ce_sort_elements`.
-        elements + stride * (0..<count).bisect { index in
-          !UnsafeRawBufferPointer(start: elements + index * stride, count: stride).reversed()
-            .lexicographicallyPrecedes(image.reversed())
-        }
+        elements + stride
+          * (0..<count).bisect { index in
+            !UnsafeRawBufferPointer(start: elements + index * stride, count: stride).reversed()
+              .lexicographicallyPrecedes(image.reversed())
+          }
       }
 
       for image in removed {

@@ -63,7 +63,9 @@ class ValueCoder {
   func isLarge(_ value: UnsafeRawPointer) -> Bool { false }
 
   /// Encodes a large collection, given another one and its content. Returns nil if the two have little in common.
-  func encode(_ value: UnsafeRawPointer, changedFrom other: UnsafeRawPointer, _ content: PooledContent, _ cache: ValueCache)
+  func encode(
+    _ value: UnsafeRawPointer, changedFrom other: UnsafeRawPointer, _ content: PooledContent, _ cache: ValueCache
+  )
     -> UInt64?
   { nil }
 

@@ -58,7 +58,9 @@ final class CommutationTrials {
 
   deinit { free(record) }
 
-  private func step(_ event: LoggedEvent, from source: StateSet, into target: StateSet, evenIfBroken: Bool, isLazy: Bool) {
+  private func step(
+    _ event: LoggedEvent, from source: StateSet, into target: StateSet, evenIfBroken: Bool, isLazy: Bool
+  ) {
     let reached =
       event.isSkipped ? source : tracker.tryOut(event.observation, from: source, into: unfiltered, isLazy: isLazy)
     target.removeAll()

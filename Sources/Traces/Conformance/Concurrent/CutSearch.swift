@@ -196,7 +196,8 @@ package final class CutSearch {
       if isBreadthFirst && nodeCount > limit { return halt = .tooMany }
       // Limit the work spent on old levels. Expanding them is needed only to prove a rejection, and should not delay a
       // valid log.
-      if isBreadthFirst || !isHasty && !isTruncated && nodeCount <= limit && added.settling <= 2 * limit + 16 * deepest {
+      if isBreadthFirst || !isHasty && !isTruncated && nodeCount <= limit && added.settling <= 2 * limit + 16 * deepest
+      {
         let before = added.all
         try expand(at: lowest, isSettling: true)
         return added.settling += added.all - before
@@ -366,7 +367,8 @@ package final class CutSearch {
     return fits
   }
 
-  private func add(_ note: StateSet.Note, to number: Int, isCovered: Bool = false,
+  private func add(
+    _ note: StateSet.Note, to number: Int, isCovered: Bool = false,
     brokenBy cause: @autoclosure () -> (LoggedEvent?, Int)?
   ) {
     if number > highest { levels.append(newLevel()) }

@@ -25,7 +25,9 @@ final class PairRecord {
     let (left, right) = (shape(of: first), shape(of: second))
     var hash = mix(left.kind, right.kind)
     for (row, atom) in left.atoms.enumerated() {
-      for (column, other) in right.atoms.enumerated() where atom == other { hash = mix(hash, UInt64(row << 8 | column)) }
+      for (column, other) in right.atoms.enumerated() where atom == other {
+        hash = mix(hash, UInt64(row << 8 | column))
+      }
     }
     return hash
   }

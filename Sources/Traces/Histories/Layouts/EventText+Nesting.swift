@@ -4,11 +4,14 @@ extension EventText {
   func wrappedItems(_ shape: EventShape, _ options: ReadingOptions) -> Value? {
     func namesFunction(_ map: Value, depth: Int) -> Bool {
       members(map).contains { _, value in
-        isText(value) ? options.function(named: string(value)) != nil : depth > 0 && namesFunction(value, depth: depth - 1)
+        isText(value)
+          ? options.function(named: string(value)) != nil : depth > 0 && namesFunction(value, depth: depth - 1)
       }
     }
     let lists = members(0).filter { _, list in
-      elements(list).prefix(10).contains { kind($0) == .object && (namesFunction($0, depth: 1) || shape.resembles(text($0))) }
+      elements(list).prefix(10).contains {
+        kind($0) == .object && (namesFunction($0, depth: 1) || shape.resembles(text($0)))
+      }
     }
     guard let list = lists.only, !namesFunction(0, depth: 0) else { return nil }
     let ownNames = members(0).map { RecordLayout.plain(shown($0.name)) }
@@ -19,8 +22,10 @@ extension EventText {
   /// key. Returns nil for any other event.
   func nestingCompareAndSet(_ fields: EventFields, _ options: ReadingOptions) -> EventBuffer? {
     guard let value = fields.value, kind(value) == .array, next(value) > value + 3, let name = fields.f, isText(name),
-      options.functions.isEmpty ? isEqualIgnoringCase(text(name), "cas") : options.function(named: string(name)) == .cas,
-      case let parts = Array(elements(value)), parts.count == 3, fields.key.map({ shown($0) == shown(parts[0]) }) ?? true
+      options.functions.isEmpty
+        ? isEqualIgnoringCase(text(name), "cas") : options.function(named: string(name)) == .cas,
+      case let parts = Array(elements(value)), parts.count == 3,
+      fields.key.map({ shown($0) == shown(parts[0]) }) ?? true
     else { return nil }
 
     var copy = EventBuffer()

@@ -17,7 +17,9 @@ struct FieldName {
     self.words = words.filter { !$0.isEmpty }
   }
 
-  private static func set(_ words: String) -> Set<String> { Set(words.split(whereSeparator: \.isWhitespace).map(String.init)) }
+  private static func set(_ words: String) -> Set<String> {
+    Set(words.split(whereSeparator: \.isWhitespace).map(String.init))
+  }
 
   /// Whether the name has one of the stems, and otherwise only words that add nothing to it.
   private func has(_ stems: Set<String>, beside fillers: Set<String> = []) -> Bool {

@@ -54,7 +54,9 @@ struct FieldSample {
       for (name, cell) in zip(header.names, row.cells) where !name.isEmpty {
         buffer.append(string: name)
         row.bytes[cell.trimmed].withUnsafeBytes { text in
-          if (try? literal.append(text, CellLiteral.form(of: text), to: &buffer)) != true { buffer.append(.string, text) }
+          if (try? literal.append(text, CellLiteral.form(of: text), to: &buffer)) != true {
+            buffer.append(.string, text)
+          }
         }
       }
       buffer.close(map)

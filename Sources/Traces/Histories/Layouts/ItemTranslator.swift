@@ -57,7 +57,9 @@ struct ItemTranslator {
     return true
   }
 
-  private static func word(_ value: Value, _ item: EventText) -> String { String(item.shown(value).trimmingPrefix(":")) }
+  private static func word(_ value: Value, _ item: EventText) -> String {
+    String(item.shown(value).trimmingPrefix(":"))
+  }
 
   // MARK: Fields
 
@@ -97,7 +99,9 @@ struct ItemTranslator {
     guard index == uses.count else { return uses[index] }
 
     let name = item.shown(token)
-    let parts = layout.roles.filter { $0.key.hasPrefix(name + ".") }.map { (String($0.key.dropFirst(name.count + 1)), $0.value) }
+    let parts = layout.roles.filter { $0.key.hasPrefix(name + ".") }.map {
+      (String($0.key.dropFirst(name.count + 1)), $0.value)
+    }
     if name == layout.typeField {
       uses.append(.type)
     } else if name == layout.functionField {
@@ -181,7 +185,9 @@ struct ItemTranslator {
   private mutating func outcome(of item: EventText) throws(LogError) -> Outcome {
     var outcome = Outcome(lacksError: values[.error] != nil)
     outcome.error = values[.error].map(item.shown).flatMap { OutcomeWords.isNoError($0, options) ? nil : $0 }
-    if !layout.errorsInResults.isEmpty, let text = values[.result].map(item.shown), layout.errorsInResults.contains(text) {
+    if !layout.errorsInResults.isEmpty, let text = values[.result].map(item.shown),
+      layout.errorsInResults.contains(text)
+    {
       values[.status] = values.removeValue(forKey: .result)
     }
 
@@ -229,7 +235,8 @@ struct ItemTranslator {
       append(eventType: "invoke")
       return true
     case .outcome(let own): stated = own == .ok ? stated ?? own : own
-    case .unstated: if case .error(let text) = OutcomeWords.status(word, options) { outcome.error = outcome.error ?? text }
+    case .unstated:
+      if case .error(let text) = OutcomeWords.status(word, options) { outcome.error = outcome.error ?? text }
     }
 
     if stated == nil, let error = outcome.error {

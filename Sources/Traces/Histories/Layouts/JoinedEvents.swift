@@ -49,7 +49,8 @@ struct JoinedEvents {
     let (order, hasTies) = merged(prefersLaterFiles: false)
     var history = try read(order, parser)
     guard hasTies, let other = try? read(merged(prefersLaterFiles: true).order, parser) else { return history }
-    let question = "the verdict depends on the order of events with the same time in different files; record more precise times"
+    let question =
+      "the verdict depends on the order of events with the same time in different files; record more precise times"
     history.rivals.append(.init(history: other, question: question, isEssential: false, role: .otherReading))
     return history
   }

@@ -16,7 +16,9 @@ extension LayoutInference {
     findFailureFlags()
     // The reader would let one of these contradict the translation.
     guard layout.translates, layout.hasRecords else { return }
-    if layout.field(for: .error) == nil, layout.field(for: .status) != nil, let name = sample.spelling(of: "error") ?? sample.spelling(of: "err") {
+    if layout.field(for: .error) == nil, layout.field(for: .status) != nil,
+      let name = sample.spelling(of: "error") ?? sample.spelling(of: "err")
+    {
       assign(.error, to: name, isStandard: true)
     }
   }
@@ -55,14 +57,16 @@ extension LayoutInference {
     let asType = layout.hasRecords ? named(given.fields[.type]) ?? standard("type") : nil
     func hasStatuses(_ name: String) -> Bool {
       let cells = cells(name, in: operations)
-      return 2 * cells.count { $0.type != .boolean && OutcomeWords.status($0.text, given) == .outcome(.ok) } > cells.count
+      return 2 * cells.count { $0.type != .boolean && OutcomeWords.status($0.text, given) == .outcome(.ok) }
+        > cells.count
     }
 
     let written = written
     let leftResults = unused.filter { FieldName($0).isResult && isStatus($0, written) }
     let byValues = unused.first { name in
       let field = FieldName(name)
-      return hasStatuses(name) && (field.isStatus || field.isResult || self.words(in: name) != nil) || field.isSuccess && !isStandard(name, "ok", "success")
+      return hasStatuses(name) && (field.isStatus || field.isResult || self.words(in: name) != nil)
+        || field.isSuccess && !isStandard(name, "ok", "success")
     }
     let chosen = named(given.roles[.status]) ?? (hasOwnOutcomes ? known ?? leftResults.first ?? byValues : nil)
     for name in unused where name != chosen && layout.hasRecords {
@@ -73,9 +77,11 @@ extension LayoutInference {
     used.insert(name)
 
     let words: Set<String> = Set(cells(name, in: operations).map(\.text))
-    if words.isSubset(of: ["0", "1"]), !words.isEmpty, !words.contains(where: { OutcomeWords.status($0, given) != nil }) {
+    if words.isSubset(of: ["0", "1"]), !words.isEmpty, !words.contains(where: { OutcomeWords.status($0, given) != nil })
+    {
       // An exit code is 0 on success, and a flag is 1.
-      let isZero = 2 * cells(name, in: operations).count { $0.text == "0" } > operations.count && !FieldName(name).isSuccess
+      let isZero =
+        2 * cells(name, in: operations).count { $0.text == "0" } > operations.count && !FieldName(name).isSuccess
       options.setError(isZero ? "0" : "1", to: ReadingOptions.success)
       options.refusals.insert(isZero ? "1" : "0")
       layout.choices.append("\(isZero ? 0 : 1) in \(name) is success")
@@ -86,10 +92,12 @@ extension LayoutInference {
     assign(.status, to: name, isStandard: isKnown)
     if name == asType { options.fields[.type] = nil }
 
-    for word in words.sorted() where OutcomeWords.doubtfulFailures.contains(word.lowercased()) && ErrorMeaning(declaredFor: word, given) == nil {
+    for word in words.sorted()
+    where OutcomeWords.doubtfulFailures.contains(word.lowercased()) && ErrorMeaning(declaredFor: word, given) == nil {
       alternatives.append(
         .init(
-          doubt: "whether an operation with the status \(word) can have taken effect", own: [Option("--error", "\(word)=fail")],
+          doubt: "whether an operation with the status \(word) can have taken effect",
+          own: [Option("--error", "\(word)=fail")],
           other: [Option("--error", "\(word)=info")]))
     }
   }
@@ -141,14 +149,18 @@ extension LayoutInference {
       return !cells.isEmpty && cells.allSatisfy { OutcomeWords.flag($0.text) != nil }
     }
 
-    if let name = named(given.roles[.found]) ?? flags.first(where: { FieldName($0).isPresence || FieldName($0).isAbsence }) {
+    if let name = named(given.roles[.found])
+      ?? flags.first(where: { FieldName($0).isPresence || FieldName($0).isAbsence })
+    {
       let byValues = Array(split(by: name).withValues).only ?? nil
       layout.isFoundNegated = FieldName(name).isAbsence || !FieldName(name).isPresence && byValues == false
       return assign(.found, to: name)
     }
     for name in flags where given.roles[.found] == nil {
       let (withValues, withPlaceholders) = split(by: name)
-      guard withValues.count <= 1, !withPlaceholders.subtracting(withValues).subtracting([nil]).isEmpty else { continue }
+      guard withValues.count <= 1, !withPlaceholders.subtracting(withValues).subtracting([nil]).isEmpty else {
+        continue
+      }
       alternatives.append(
         .init(
           doubt: "whether \(name) says that a read found nothing", own: [Self.option("found", nil)],

@@ -14,7 +14,8 @@ extension LayoutInference {
     var start = try required(.start) ?? sample.names.first { RecordLayout.calls.contains(RecordLayout.plain($0)) }
     var end = try required(.end) ?? sample.names.first { RecordLayout.returns.contains(RecordLayout.plain($0)) }
     var duration = try required(.duration) ?? nil
-    if let start, duration == nil, given.roles[.start] == nil, given.roles[.end] == nil, end != nil || !hasOtherEnd(times),
+    if let start, duration == nil, given.roles[.start] == nil, given.roles[.end] == nil,
+      end != nil || !hasOtherEnd(times),
       end != nil || standard("input") != nil
     {
       // The reader knows these names.
@@ -29,7 +30,8 @@ extension LayoutInference {
     }
     if given.roles[.duration] == nil, start == nil || end == nil {
       let others = ends.filter { $0 != end }
-      duration = others.first { FieldName($0).isDuration } ?? others.first { start != nil && FieldName($0).mayBeDuration }
+      duration =
+        others.first { FieldName($0).isDuration } ?? others.first { start != nil && FieldName($0).mayBeDuration }
     }
     if start == nil, given.roles[.start] == nil, duration == nil || end == nil,
       let moment = ends.first(where: { $0 != end && $0 != duration && FieldName($0).isMoment })
@@ -37,7 +39,10 @@ extension LayoutInference {
       start = moment
       if end == nil, duration != nil {
         let own = [Self.option("start", moment)]
-        alternatives.append(.init(doubt: "whether \(moment) is the start or the end of an operation", own: own, other: [Self.option("end", moment), Self.option("start", nil)]))
+        alternatives.append(
+          .init(
+            doubt: "whether \(moment) is the start or the end of an operation", own: own,
+            other: [Self.option("end", moment), Self.option("start", nil)]))
       }
     }
     guard [start, end, duration].count(where: { $0 != nil }) >= 2 else { return try refuseTimes(times) }
@@ -53,14 +58,17 @@ extension LayoutInference {
     return true
   }
 
-  private func hasOtherEnd(_ times: [String]) -> Bool { times.contains { FieldName($0).isEnd || FieldName($0).isDuration } }
+  private func hasOtherEnd(_ times: [String]) -> Bool {
+    times.contains { FieldName($0).isEnd || FieldName($0).isDuration }
+  }
 
   /// The field that the user has named for a time, without the unit of a duration.
   private func required(_ role: ReadingOptions.Role) throws(LogError) -> String?? {
     let text = given.roles[role].map { role == .duration ? Self.splitUnit(of: $0).name : $0 }
     guard case let name?? = named(text) else { return named(text) }
     guard sample.spelling(of: name) != nil else {
-      throw LogError("--field \(role.rawValue)=\(name): there is no such field; the file has \(list(sample.names))", file: file)
+      throw LogError(
+        "--field \(role.rawValue)=\(name): there is no such field; the file has \(list(sample.names))", file: file)
     }
     return name
   }
@@ -83,9 +91,14 @@ extension LayoutInference {
 
   /// Returns false if the items are not operations at all, or may be events.
   private func refuseTimes(_ times: [String]) throws(LogError) -> Bool {
-    let numbers = times.filter { !FieldName($0).isArgument && !FieldName($0).isKey && cells($0).count * 2 > items.count }
+    let numbers = times.filter {
+      !FieldName($0).isArgument && !FieldName($0).isKey && cells($0).count * 2 > items.count
+    }
     guard layout.functionField != nil, standard("type") == nil, items.contains(where: { function(of: $0) != nil }),
-      !unused.contains(where: { name in words(in: name).map { $0.count == 2 && cells(name).count == items.count } == true && !FieldName(name).isKey && numbers.count < 2 })
+      !unused.contains(where: { name in
+        words(in: name).map { $0.count == 2 && cells(name).count == items.count } == true && !FieldName(name).isKey
+          && numbers.count < 2
+      })
     else { return false }
 
     var readings: [String] = []
@@ -117,7 +130,8 @@ extension LayoutInference {
     else { return }
     alternatives.append(
       .init(
-        doubt: "whether \(end) is a moment or a duration", own: [Self.option("end", end)], other: [Self.option("duration", end)]))
+        doubt: "whether \(end) is a moment or a duration", own: [Self.option("end", end)],
+        other: [Self.option("duration", end)]))
   }
 
   private mutating func assignDuration(_ name: String, beside moment: String) throws(LogError) {
@@ -132,13 +146,17 @@ extension LayoutInference {
     // The unknown unit is most likely the known one. It is implausible if a client's operations would overlap, or if
     // most operations would take less than ten microseconds.
     let known = own ?? time!
-    func scale(_ unit: Unit) -> (duration: Int128, time: Int128) { ((own ?? unit).nanoseconds, (time ?? unit).nanoseconds) }
+    func scale(_ unit: Unit) -> (duration: Int128, time: Int128) {
+      ((own ?? unit).nanoseconds, (time ?? unit).nanoseconds)
+    }
     let amounts = cells(name).compactMap { RecordedDuration($0.text)?.amount }.sorted()
     let plausible = ([known] + Unit.allCases.filter { $0 != known }).filter { unit in
       var trial = layout
       trial.scale = scale(unit)
-      let isSlowEnough = amounts.dropFirst(amounts.count / 2).first ?? 0 >= 10_000 * EventTime.unit / scale(unit).duration
-      return (own != nil || unit == known || isSlowEnough) && process.map { !hasOverlaps(within: $0, spans(trial)) } ?? true
+      let isSlowEnough =
+        amounts.dropFirst(amounts.count / 2).first ?? 0 >= 10_000 * EventTime.unit / scale(unit).duration
+      return (own != nil || unit == known || isSlowEnough)
+        && process.map { !hasOverlaps(within: $0, spans(trial)) } ?? true
     }
     let chosen = plausible.first ?? known
     layout.scale = scale(chosen)
@@ -149,7 +167,8 @@ extension LayoutInference {
       return [own == nil ? Self.option("duration", "\(name):\(suffix)") : Option("--time-unit", unit.rawValue)]
     }
     for unit in plausible.dropFirst() {
-      alternatives.append(.init(doubt: "the unit of \(own == nil ? name : moment)", own: option(chosen), other: option(unit)))
+      alternatives.append(
+        .init(doubt: "the unit of \(own == nil ? name : moment)", own: option(chosen), other: option(unit)))
     }
   }
 
@@ -158,7 +177,8 @@ extension LayoutInference {
   /// The start and the end of each item under a layout. It is nil if the operation has not returned.
   func spans(_ layout: FieldLayout) -> [Span?] {
     func field(_ role: FieldLayout.Role, or names: [String]) -> String? {
-      layout.field(for: role) ?? (layout.field(for: .duration) == nil ? sample.names.first { names.contains(RecordLayout.plain($0)) } : nil)
+      layout.field(for: role)
+        ?? (layout.field(for: .duration) == nil ? sample.names.first { names.contains(RecordLayout.plain($0)) } : nil)
     }
     let startField = field(.start, or: RecordLayout.calls)
     let endField = field(.end, or: RecordLayout.returns)

@@ -79,11 +79,15 @@ extension LayoutInference {
     let keyName = maps[0].names.first { FieldName($0).isKey }
     let valueName = maps.lazy.flatMap(\.names).first { FieldName($0).isArgument }
     let readMaps = cells(name, in: items.filter { function(of: $0)?.returnsValue == true })
-    if let keyName, let valueName, maps.allSatisfy({ $0.names.contains(keyName) && Set($0.names).isSubset(of: [keyName, valueName]) }) {
+    if let keyName, let valueName,
+      maps.allSatisfy({ $0.names.contains(keyName) && Set($0.names).isSubset(of: [keyName, valueName]) })
+    {
       guard readMaps.contains(where: { $0.parts.count { $0.type != .null } == 1 }) else {
         let other = [Self.option("key", "\(name).\(keyName)"), Self.option("value", "\(name).\(valueName)")]
         return alternatives.append(
-          .init(doubt: "whether \(name).\(keyName) is a key", own: [Option("--keys", "none")], other: other, isLikelier: true))
+          .init(
+            doubt: "whether \(name).\(keyName) is a key", own: [Option("--keys", "none")], other: other,
+            isLikelier: true))
       }
       lift(.key, from: "\(name).\(keyName)")
       lift(.value, from: "\(name).\(valueName)")
@@ -123,15 +127,21 @@ extension LayoutInference {
     findErrorsInResults(written)
 
     guard let result, let argument, !layout.readsValues, score(argument) > 0,
-      reads.contains(where: { $0[argument] != nil && $0[argument]?.text != $0[result]?.text && !OutcomeWords.isPlaceholder($0[argument]!.text) })
+      reads.contains(where: {
+        $0[argument] != nil && $0[argument]?.text != $0[result]?.text && !OutcomeWords.isPlaceholder($0[argument]!.text)
+      })
     else { return }
     alternatives.append(
-      .init(doubt: "whether reads return \(result) or \(argument)", own: [Self.option("result", result)], other: [Self.option("result", nil)]))
+      .init(
+        doubt: "whether reads return \(result) or \(argument)", own: [Self.option("result", result)],
+        other: [Self.option("result", nil)]))
   }
 
   /// A field for results in which no read has a value that was written. That may be just what is wrong with the store.
   private func emptyResults(_ candidates: [String]) -> String? {
-    guard cells(argument, in: reads).allSatisfy({ OutcomeWords.isPlaceholder($0.text) && $0.isScalar }) else { return nil }
+    guard cells(argument, in: reads).allSatisfy({ OutcomeWords.isPlaceholder($0.text) && $0.isScalar }) else {
+      return nil
+    }
     return candidates.first { !isStatus($0, written) && !cells($0, in: reads).isEmpty }
   }
 
@@ -141,19 +151,23 @@ extension LayoutInference {
     let successes = cells.filter { OutcomeWords.status($0.text, given) == .outcome(.ok) }
     // A counter returns numbers that nobody has written.
     let isCounted = items.contains { function(of: $0) == .add } && successes.allSatisfy { $0.type == .number }
-    return 2 * successes.count > cells.count && !isCounted && cells.allSatisfy { $0.isScalar && !written.contains($0.text) }
+    return 2 * successes.count > cells.count && !isCounted
+      && cells.allSatisfy { $0.isScalar && !written.contains($0.text) }
   }
 
   private mutating func findErrorsInResults(_ written: Set<String>) {
     guard let result else { return }
-    let plain = operations.filter { function(of: $0).map { !Answers.functions.contains($0) && $0 != .contains } ?? false }
+    let plain = operations.filter {
+      function(of: $0).map { !Answers.functions.contains($0) && $0 != .contains } ?? false
+    }
     let words = Set(cells(result, in: plain).filter { $0.type == .string }.map(\.text)).subtracting(written)
     layout.errorsInResults = words.filter { word in
       Int(word) == nil && ![nil, .outcome(.ok), .refusal].contains(OutcomeWords.status(word, given))
     }
     guard !layout.errorsInResults.isEmpty else { return }
     assign(.result, to: result, isStandard: true)
-    layout.choices.append("\(layout.errorsInResults.sorted().prefix(5).joined(separator: " and ")) in \(result) is no value")
+    layout.choices.append(
+      "\(layout.errorsInResults.sorted().prefix(5).joined(separator: " and ")) in \(result) is no value")
   }
 
   // MARK: Keys
@@ -164,12 +178,15 @@ extension LayoutInference {
     }
     key = key ?? named(given.fields[.key]) ?? standard("key")
     let hasOwnKeys = cells(argument).contains { $0.type == .list } || options.keys == .pairs
-    guard key == nil, given.fields[.key] == nil, !hasOwnKeys, !items.contains(where: { function(of: $0) == .transfer }) else {
+    guard key == nil, given.fields[.key] == nil, !hasOwnKeys, !items.contains(where: { function(of: $0) == .transfer })
+    else {
       return used.formUnion([key].compactMap(\.self))
     }
 
     let request = layout.functionField?.split(separator: ".").dropLast().first
-    let nested = sample.nestedNames.filter { name in request.map { name.hasPrefix("\($0).") } == true && name != argument && !used.contains(name) }
+    let nested = sample.nestedNames.filter { name in
+      request.map { name.hasPrefix("\($0).") } == true && name != argument && !used.contains(name)
+    }
     let candidates = (unused + nested).filter(mayBeKey)
     if let name = candidates.first(where: { FieldName(String($0.split(separator: ".").last ?? "")).isKey }) {
       key = name
@@ -177,7 +194,9 @@ extension LayoutInference {
     }
     for name in candidates.filter({ FieldName($0).isObject || separatesValues($0) }).prefix(3) {
       alternatives.append(
-        .init(doubt: "whether the field \(name) is a key", own: [Self.option("key", nil)], other: [Self.option("key", name)], isLikelier: true))
+        .init(
+          doubt: "whether the field \(name) is a key", own: [Self.option("key", nil)],
+          other: [Self.option("key", name)], isLikelier: true))
     }
   }
 
@@ -186,13 +205,16 @@ extension LayoutInference {
     let calls = layout.hasRecords ? items : items.filter(isInvocation)
     let cells = cells(name, in: calls)
     let count = Set(cells.map(\.text)).count
-    guard cells.count == calls.count, count > 1, cells.allSatisfy({ $0.type == .string || $0.type == .number }) else { return false }
+    guard cells.count == calls.count, count > 1, cells.allSatisfy({ $0.type == .string || $0.type == .number }) else {
+      return false
+    }
     let field = FieldName(name)
     if field.isKey || field.isObject { return true }
 
     let kinds = Dictionary(grouping: calls) { function(of: $0) }.values
     let isTime = field.isMoment || field.isStart || field.isEnd || field.isDuration
-    return count < cells.count && !field.isPlace && !isTime && kinds.contains { Set(self.cells(name, in: $0).map(\.text)).count > 1 }
+    return count < cells.count && !field.isPlace && !isTime
+      && kinds.contains { Set(self.cells(name, in: $0).map(\.text)).count > 1 }
   }
 
   /// Whether reads return what was written with the same value in a field. A faulty store may break that now and then.
@@ -203,7 +225,9 @@ extension LayoutInference {
       if let value = item[argument]?.text, let group = item[name]?.text { groups[value, default: []].insert(group) }
     }
     let agreements = reads.compactMap { item -> Bool? in
-      guard let group = item[name]?.text, let value = (item["\(returned).value"] ?? item[returned])?.text else { return nil }
+      guard let group = item[name]?.text, let value = (item["\(returned).value"] ?? item[returned])?.text else {
+        return nil
+      }
       return groups[value]?.contains(group)
     }
     return 10 * agreements.count { !$0 } <= agreements.count

@@ -127,13 +127,16 @@ struct LayoutInference {
     layout.choices.append("\(field.rawValue)=\(name)")
   }
 
-  static func option(_ role: String, _ name: String?) -> Option { Option("--field", "\(role)=\(name ?? ReadingOptions.absent)") }
+  static func option(_ role: String, _ name: String?) -> Option {
+    Option("--field", "\(role)=\(name ?? ReadingOptions.absent)")
+  }
 
   private mutating func assignGivenRoles() {
     for role in [ReadingOptions.Role.status, .result, .error, .timeout] {
       if case let name?? = named(given.roles[role]) { assign(FieldLayout.Role(rawValue: role.rawValue)!, to: name) }
     }
-    if layout.translates, layout.field(for: .value) == nil, let name = named(given.fields[.value]) ?? standard("value") {
+    if layout.translates, layout.field(for: .value) == nil, let name = named(given.fields[.value]) ?? standard("value")
+    {
       options.fields[.value] = nil
       assign(.value, to: name, isStandard: true)
     }
@@ -176,15 +179,19 @@ struct LayoutInference {
       let others = types.count { $0 == nil }
       return (invocations, types.count - invocations - others, others)
     }
-    let candidates = named(given.fields[.type]).map { $0.map { [$0] } ?? [] } ?? [standard("type")].compactMap(\.self) + unused
+    let candidates =
+      named(given.fields[.type]).map { $0.map { [$0] } ?? [] } ?? [standard("type")].compactMap(\.self) + unused
     let withCalls = candidates.first { name in
       let (invocations, completions, others) = kinds(name)
       return invocations > 0 && completions > 0 && others <= invocations || cells(name).contains { $0.text == "invoke" }
     }
     // A file may have only completions. Records can have such a field too, for their status.
     let own = named(given.fields[.type]) ?? standard("type")
-    let hasTimes = given.roles[.start] != nil || sample.names.contains { FieldName($0).isStart || FieldName($0).isDuration }
-    guard let name = withCalls ?? (hasTimes ? nil : own.flatMap { kinds($0).completions > 0 ? $0 : nil }) else { return false }
+    let hasTimes =
+      given.roles[.start] != nil || sample.names.contains { FieldName($0).isStart || FieldName($0).isDuration }
+    guard let name = withCalls ?? (hasTimes ? nil : own.flatMap { kinds($0).completions > 0 ? $0 : nil }) else {
+      return false
+    }
 
     layout.typeField = name
     used.insert(name)

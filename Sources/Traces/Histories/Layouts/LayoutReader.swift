@@ -32,7 +32,9 @@ struct LayoutReader {
   var allowsPieces: Bool { reader?.allowsPieces ?? surveyor?.allowsPieces ?? true }
 
   /// The arguments are those of `HistoryReader.take`.
-  mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, isUnfinished: Bool = false, carriageReturns: Int = 0)
+  mutating func take(
+    _ line: UnsafeRawBufferPointer, _ number: Int, isUnfinished: Bool = false, carriageReturns: Int = 0
+  )
     throws(LogError)
   {
     guard surveyor != nil else {
@@ -47,7 +49,9 @@ struct LayoutReader {
     if hasFailed || hasSample { try begin() }
   }
 
-  mutating func skipDamagedLine(_ line: Int, _ reason: String) throws(LogError) { try pass(.damage(line: line, reason: reason)) }
+  mutating func skipDamagedLine(_ line: Int, _ reason: String) throws(LogError) {
+    try pass(.damage(line: line, reason: reason))
+  }
 
   /// Ends one of the files that together form the history.
   mutating func endFile() throws(LogError) {
@@ -89,7 +93,8 @@ struct LayoutReader {
     guard let surveyor = surveyor.take() else { return }
     var sample = surveyor.hasFields ? surveyor.events.sample ?? FieldSample() : FieldSample()
     if surveyor.hasFields, sample.items.isEmpty {
-      sample = FieldSample(table: head.compactMap { if case .line(let bytes, _, _, _) = $0 { bytes } else { nil } }) ?? sample
+      sample =
+        FieldSample(table: head.compactMap { if case .line(let bytes, _, _, _) = $0 { bytes } else { nil } }) ?? sample
     }
 
     func makeReader(_ inference: LayoutInference) -> HistoryReader {
@@ -122,7 +127,8 @@ struct LayoutReader {
     for index in others.indices {
       guard let other = try? others[index].reader.finish(), other.typeName == history.typeName else { continue }
       let alternative = others[index].alternative
-      let readings = alternative.isLikelier ? [alternative.other, alternative.own] : [alternative.own, alternative.other]
+      let readings =
+        alternative.isLikelier ? [alternative.other, alternative.own] : [alternative.own, alternative.other]
       let choices = readings.map { $0.map(\.description).joined(separator: " ") }.joined(separator: ", or ")
       var rival = RecordedHistory.Rival(
         history: other, question: "the verdict depends on \(alternative.doubt); pass \(choices)", isEssential: false,

@@ -43,7 +43,9 @@ struct CSVTable {
     var columns: [ReadingOptions.Field: Int] = [:]
     for field in ReadingOptions.Field.allCases {
       let name = options.fields[field] ?? field.rawValue
-      columns[field] = header.names.firstIndex { $0 == name && options.layout.roles[$0] == nil } ?? names.firstIndex(of: RecordLayout.plain(name))
+      columns[field] =
+        header.names.firstIndex { $0 == name && options.layout.roles[$0] == nil }
+        ?? names.firstIndex(of: RecordLayout.plain(name))
     }
     columns[.f] = columns[.f] ?? names.firstIndex(where: ["op", "operation", "method", "kind"].contains)
 

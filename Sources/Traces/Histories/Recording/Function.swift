@@ -21,7 +21,8 @@ enum Function: UInt8, CaseIterable {
   static func guess(for name: String) -> Function {
     let words = FieldName(name).words
     let guesses: [(Function, [String])] = [
-      (.cas, ["cas", "compare", "swap"]), (.read, ["r", "rd", "read", "get", "load", "fetch", "select", "lookup", "query"]),
+      (.cas, ["cas", "compare", "swap"]),
+      (.read, ["r", "rd", "read", "get", "load", "fetch", "select", "lookup", "query"]),
       (.delete, ["d", "del", "delete", "rm", "erase"]), (.add, ["inc", "incr", "increment"]),
     ]
     return guesses.first { words.contains(where: $1.contains) }?.0 ?? .write

@@ -92,7 +92,9 @@ extension HistoryBuilder {
     case .push: return .push(try argument(value))
     case .cas:
       guard let value, let (expected, new) = event.pair(value) else {
-        throw error("the value of a cas must be [OLD NEW] or [KEY OLD NEW]; for a separate field with the old value, pass --field expected=NAME", event.line)
+        throw error(
+          "the value of a cas must be [OLD NEW] or [KEY OLD NEW]; for a separate field with the old value, pass --field expected=NAME",
+          event.line)
       }
       return .compareAndSet(expected: try number(event, expected, key), new: try number(event, new, key))
     case .contains: return .contains(try argument(value.flatMap { event.membership($0)?.element } ?? value))

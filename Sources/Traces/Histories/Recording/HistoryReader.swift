@@ -34,7 +34,8 @@ struct HistoryReader {
   /// Ends one of the files that together form the history.
   mutating func endFile() throws(LogError) {
     guard hasFields else {
-      throw LogError("only files in JSON, EDN or CSV can be joined, because the others have no times", file: events.builder.file)
+      throw LogError(
+        "only files in JSON, EDN or CSV can be joined, because the others have no times", file: events.builder.file)
     }
     if format == .csv {
       table?.abandonOpenRow()

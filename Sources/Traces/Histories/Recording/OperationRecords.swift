@@ -127,7 +127,9 @@ struct OperationRecords {
     } else if fields.isWhole {
       fields.name = functionNames.number(of: "call")
     } else {
-      throw builder.error("the record has no field for the operation name; pass --field f=\(builder.options.layout.candidates[.f] ?? "NAME")", fields.event.line)
+      throw builder.error(
+        "the record has no field for the operation name; pass --field f=\(builder.options.layout.candidates[.f] ?? "NAME")",
+        fields.event.line)
     }
 
     if fields.name == functions.count {
@@ -154,7 +156,8 @@ struct OperationRecords {
 
   static func refusal(ofStatus word: String) -> String {
     let word = String(word.prefix(40))
-    return "the status \"\(word)\" is not one of \(outcomes.keys.sorted().joined(separator: ", ")); say what it means with "
+    return
+      "the status \"\(word)\" is not one of \(outcomes.keys.sorted().joined(separator: ", ")); say what it means with "
       + "\(HistoryGap.Option("--error", "\(word)=ok")), or with fail, info, absent or mismatch instead of ok"
   }
 

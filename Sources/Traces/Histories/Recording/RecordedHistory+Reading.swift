@@ -120,7 +120,8 @@ extension LayoutReader {
       }
       guard let line = next else { return }
 
-      try take(line, offset + input.line, isUnfinished: isLast && input.isUnfinished, carriageReturns: input.carriageReturns)
+      try take(
+        line, offset + input.line, isUnfinished: isLast && input.isUnfinished, carriageReturns: input.carriageReturns)
       if !allowsPieces { input.pieceLength = nil }
       unpolledBytes += line.count + 1
       guard unpolledBytes >= 1 << 16 else { continue }

@@ -49,9 +49,11 @@ struct OpenTelemetry {
   }
 
   static func isBatch(_ root: LogValue) -> Bool {
-    ["resourceLogs", "resourceSpans", "resourceMetrics", "resource_logs", "resource_spans", "resource_metrics"].contains {
+    ["resourceLogs", "resourceSpans", "resourceMetrics", "resource_logs", "resource_spans", "resource_metrics"].contains
+    {
       unwrapped(root)[$0].kind == .array
-    } || root["batches"][0]["resource"].isPresent || !jaegerTraces(in: root).isEmpty || [root, root[0], root[0][0]].contains(where: isZipkinSpan)
+    } || root["batches"][0]["resource"].isPresent || !jaegerTraces(in: root).isEmpty
+      || [root, root[0], root[0][0]].contains(where: isZipkinSpan)
   }
 
   private static let zipkinFields: Set<String> = [
@@ -76,7 +78,8 @@ struct OpenTelemetry {
 
   /// Removes the wrapper around a batch: `result` in version 3 of Jaeger's API, or `trace` in Tempo's.
   private static func unwrapped(_ root: LogValue) -> LogValue {
-    ["result", "trace"].map { root[$0] }.first { $0["resourceSpans"].isPresent || $0["resource_spans"].isPresent } ?? root
+    ["result", "trace"].map { root[$0] }.first { $0["resourceSpans"].isPresent || $0["resource_spans"].isPresent }
+      ?? root
   }
 
   private static func jaegerTraces(in root: LogValue) -> [LogValue] {
@@ -205,7 +208,9 @@ struct OpenTelemetry {
     try append(span: Entry(text: text, line: line, origin: origin), members, item, events: "events") {
       event throws(LogError) in
       let time = event["timeUnixNano"].isPresent ? try event["timeUnixNano"].integer : nanoseconds
-      return (time, try Self.attributes(event["attributes"]) + [("name", JSON(event["name"].stringIfPresent).description)])
+      return (
+        time, try Self.attributes(event["attributes"]) + [("name", JSON(event["name"].stringIfPresent).description)]
+      )
     }
   }
 
@@ -224,14 +229,17 @@ struct OpenTelemetry {
     append(span)
     guard splitsEvents else { return }
 
-    let inherited: Members = members.filter { $0.name != field }.map { ($0.name == "name" ? "span.name" : $0.name, $0.text) }
+    let inherited: Members = members.filter { $0.name != field }.map {
+      ($0.name == "name" ? "span.name" : $0.name, $0.text)
+    }
     var origin = span.origin
     for (index, event) in try events.map(read).sorted(by: { $0.time < $1.time }).enumerated() {
       // The events of a span keep their order, even if they have the same time.
       origin.causes = origin.span.map { [$0] } ?? []
       origin.span = span.origin.span.map { "\($0), event \(index + 1)" }
       origin.nanoseconds = event.time
-      let fields: Members = event.members + [("timeUnixNano", "\(event.time)"), ("span.event", "\(index + 1)")] + inherited
+      let fields: Members =
+        event.members + [("timeUnixNano", "\(event.time)"), ("span.event", "\(index + 1)")] + inherited
       append(Entry(text: Self.object(fields, attributes: 0), line: span.line, origin: origin))
     }
   }
