@@ -67,7 +67,7 @@ struct LockVerifier {
   func callAsFunction(
     _ logs: String..., names: [String] = ["a", "b", "c"], pattern: String? = nil, by mapping: LockLog = LockLog(),
     allowing gaps: [Request.Verification.Gap] = [], strategy: Request.Verification.Strategy = .automatic,
-    isTruncated: Bool = false
+    isTruncated: Bool = false, readsSpanEvents: Bool = false
   ) throws -> VerificationReport {
     let paths = try zip(names, logs).map { name, text in
       let file = workspace.folder.appending(path: name)
@@ -79,6 +79,7 @@ struct LockVerifier {
     request.allowedGaps = gaps
     request.strategy = strategy
     request.mayBeTruncated = isTruncated
+    request.log.readsSpanEvents = readsSpanEvents
     request.memory = 1 << 40
     return try LogVerification.report(of: system, request, specification: "s", pattern: pattern) {
       MappedLog(mapping)

@@ -27,6 +27,38 @@ import Testing
     return #"{"resource\#(signal)":[{\#(resource),"unknown":[1],"scope\#(signal)":[{"unknown":[],\#(list)}]}]}"# + "\n"
   }
 
+  @Test(arguments: ["Spans", "Logs"]) func namesCanBeInSnakeCase(signal: String) throws {
+    func snakeCase(_ text: String) -> String { text.map { $0.isUppercase ? "_\($0.lowercased())" : "\($0)" }.joined() }
+    for (second, verdict) in [("Give", VerificationReport.Verdict.accepted), ("Take", .rejected)] {
+      let log = snakeCase(batch("a", [1: "Take", 2: second], of: signal))
+      #expect(try verify(log.replacing("_take", with: "Take").replacing("_give", with: "Give")).verdict == verdict)
+    }
+  }
+
+  @Test func theEventsOfASpanAreLinesOrAGap() throws {
+    let event = #"{"timeUnixNano":"1500000000","attributes":[{"key":"step","value":{"stringValue":"Take"}}]}"#
+    let log = batch("a", [1: "Take"], more: #""events":[\#(event)],"#)
+    let report = try verify(log)
+    #expect(report.verdict == .inconclusive && report.hasNote("readsSpanEvents"))
+    #expect(try verify(log, allowing: [.unmappedLines]).verdict == .accepted)
+    #expect(try verify(log, readsSpanEvents: true).verdict == .rejected)
+  }
+
+  @Test func commasMaySeparatePairs() throws {
+    #expect(try verify("step=Take, client=a\nclient=a, step=Give\n").verdict == .accepted)
+    #expect(try verify("step=Take, client=a\nclient=b, step=Give\n").verdict == .rejected)
+  }
+
+  /// The first step back is small, and the advice must cover the later one too.
+  @Test func theAdvisedSkewAdmitsEveryStepBack() throws {
+    let log = zip([10, 9.8, 11, 10.5], ["Take", "Give", "Take", "Give"]).map { "t=\($0) step=\($1) client=a\n" }
+      .joined()
+    #expect(try verify(log).hasNote(".partial(skew: 0.51)"))
+    let error = #expect(throws: (any Error).self) { try verify(log, by: timed) }
+    #expect(String(describing: error).contains(".partial(skew: 0.51)"))
+    #expect(try verify(log, by: LockLog(order: .partial(skew: 0.51))).verdict == .accepted)
+  }
+
   @Test func theTimesOfSpansMustBeUsed() throws {
     let log = "{\"msg\":\"starting\"}\n" + batch("a", [1: "Take", 4: "Give"]) + batch("b", [2: "Take", 3: "Give"])
     let report = try verify(log)

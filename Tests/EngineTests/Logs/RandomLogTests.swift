@@ -63,6 +63,13 @@ import Testing
     }
     if generator.chance(0.3) { thresholds.trust = Int.random(in: 1...3, using: &generator) }
     if generator.chance(0.7) { thresholds.shortAttempt = Int.random(in: 1...3, using: &generator) }
+    thresholds.isFrugal = generator.chance(0.5)
+    let frugal: [WritableKeyPath<VerificationThresholds, Int>] = [
+      \.haste, \.frugalConfirmation, \.trustWithoutHiddenSteps, \.frugalTrust, \.distrust,
+    ]
+    for threshold in frugal where generator.chance(0.5) {
+      thresholds[keyPath: threshold] = Int.random(in: 1...3, using: &generator)
+    }
     return thresholds
   }
 

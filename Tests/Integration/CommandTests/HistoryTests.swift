@@ -30,6 +30,7 @@ import Testing
       "initial value -1"
     ),
     ("write-skew.ndjson --model G2-item", 12, "violates absence of G2-item"),
+    ("write-skew.ndjson stale-read.edn", 0, "checked separately. If they are parts of one history, pass --join"),
     ("empty.ndjson", 20, "has no operations, so there is nothing to check"),
   ])
   func verdicts(arguments: String, code: Int32, text: String) async throws {

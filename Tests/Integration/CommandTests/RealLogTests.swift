@@ -299,7 +299,7 @@ import Testing
       ),
       (#"{"__CURSOR":"1","MESSAGE":"event=Take node=a"}\#n{"__CURSOR":"2","MESSAGE":null}"#, 65),
       (#"{"resourceLogs":[{"instrumentationLibraryLogs":[{"logs":[\#(takeRecord),\#(takeRecord)]}]}]}"#, 12),
-      (#"{"resourceLogs":[{"scopeLogs":[{"logRecords":[\#(takeRecord)]},{"log_records":[\#(takeRecord)]}]}]}"#, 65),
+      (#"{"resourceLogs":[{"scopeLogs":[{"logRecords":[\#(takeRecord)]},{"log_records":[\#(takeRecord)]}]}]}"#, 12),
     ] as [(String, Int32)])
   func noEventIsLost(log: String, code: Int32) async throws {
     try workspace.write("app.log", log + "\n")
