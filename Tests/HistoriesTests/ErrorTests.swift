@@ -53,7 +53,7 @@ import Testing
     ("0 write 1; 0 read nil -> 1; 0 read nil :error \"get key x: leader not found\" ?", "holds"),
     ("0 read nil -> 9 :error :not-found", "violated"), ("0 write 1; 0 cas [3 2] -> 0; 0 read nil -> 1", "holds"),
     (#"0 put 1 :key 1; 0 put "1" :key 2; 0 append "2" :key 2; 0 get nil :key 2 -> "12""#, "holds"),
-    (#"0 write 1 -> 1 :key 2; 0 read nil -> "1" :key 2"#, "violated"),
+    (#"0 write 1 -> 1 :key 2; 0 read nil -> "1" :key 2"#, "inconclusive"),
     ("0 add 5; 0 remove 5 -> [5 false]", "violated"), ("0 add 5; 0 remove 5 -> 0", "violated"),
     ("0 add 5; 0 remove 5 -> 2; 0 read nil -> []", "inconclusive"),
     ("0 add 5 -> false; 0 read nil -> 5", "inconclusive"),

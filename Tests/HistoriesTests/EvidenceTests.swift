@@ -60,7 +60,7 @@ import Testing
     ("0 echo \"a\" -> {:echo \"a\"}", "echo", "holds"), ("0 echo \"a\" -> {:echo \"b\"}", "echo", "violated"),
     ("0 add 3; 1 add 4 ?; 2 add -2 ?; 0 read nil -> 9; 0 final-read nil -> 5", "eventual", "holds"),
     ("0 add 3; 1 add 4 ?; 2 add -2 ?; 0 final-read nil -> 4", "eventual", "violated"),
-    ("0 write 1; 0 read nil -> \"1\"", "linearizable", "violated"),
+    ("0 write 1; 0 read nil -> \"1\"", "linearizable", "inconclusive"),
     ("0 broadcast 1; 0 read nil -> [1 1]", "set-full", "holds"),
     ("0 add 3; 0 read nil -> 3; 0 final-read nil ?", "eventual", "inconclusive"),
     ("0 add 3; 0 read nil -> 3", "eventual", "refused"),

@@ -135,7 +135,8 @@ import Testing
   @Test func resultsOfTransactionsAndRecords() throws {
     #expect(remedies(try Script.history("0 txn [[:r :x nil]] -> [[:r :x nil]] :seen [[:r :x 1]]")) == ["--ignore seen"])
     let records = "client,op,value,start,end,response\n0,write,1,1,2,\n0,read,,3,4,1"
-    #expect(remedies(try RecordedHistory(parsing: records)) == ["--ignore response"])
+    #expect(try RecordedHistory(parsing: records).answer("linearizable") == "holds")
+    #expect(try RecordedHistory(parsing: records.dropLast() + "2").answer("linearizable") == "violated")
   }
 
   @Test func wholeSecondsAmongFractions() throws {

@@ -117,8 +117,8 @@ import Testing
     ("{:type :invoke, :f :read, :process}", 1, "the last key of a map has no value (column 35)"),
     ("{\"kind\": \"invoke\"}", 1, "the event has no type; if the field has a different name, pass --field type=NAME"),
     (
-      "client,phase,op\n0,invoke,read", 1,
-      "the table has no column called type; if the column has a different name, pass --field type=NAME"
+      "client,phase,op\n0,7,read", 1,
+      "the table has no column called type; if the field has a different name, pass --field type=NAME"
     ),
     (
       "{:type :ok, :f :read, :process 3}\n{:type :invoke, :f :read, :process 3}", 1,
@@ -157,7 +157,11 @@ import Testing
       ["invoke jump 1"],
       "unknown operation \"jump\"; map it to a known one, as in --function jump=write, or pass --ignore jump"
     ),
-    (["begin write 1"], "the type \"begin\" is not one of invoke, ok, fail and info"),
+    (
+      ["closed write 1"],
+      "the type \"closed\" is not one of invoke, ok, fail and info; if it ends an operation, pass --error closed=ok, "
+        + "or fail or info instead of ok"
+    ),
     (["invoke txn [[\"w\",\"x\"]]"], "[w x] is not a valid transaction step, such as [r x nil] or [w x 1]"),
   ])
   func mistakes(events: [String], reason: String) {

@@ -80,6 +80,7 @@ import Testing
     Layout("\(call), 'value': $v, 'start_us': $s, 'latency_us': $d"),
     Layout("\(call), 'value': $v, 'finished_ms': $e, 'took': '$dms'"),
     Layout("'worker': $c, 'req': {'op': '$f', 'key': '$k', 'value': $w}, 'resp': {'value': $r}, 't0': $s, 't1': $e"),
+    Layout("'input': {'op': '$f', 'key': '$k', 'value': $v}, 'output': {'value': $v}, 'call': $s, 'return': $e"),
     Layout("$c,$f,$k,$v,$s,$e,ok,-", header: "thread,operation,key,value,begin,finish,result,error"),
     Layout("'client': $c, 'type': ':$t', 'op': ':$f', 'key': '$k', 'value': $v"),
     Layout("'process': $c, 'type': '$t', 'f': '$f', 'value': {'key': '$k', 'value': $v}"),
@@ -115,6 +116,10 @@ import Testing
     options.setField("start", to: "a")
     options.setField("end", to: "b")
     #expect(try answers(layout, options) == Self.right)
+  }
+
+  @Test func theFlagOfAFinalReadHasNoOtherRole() throws {
+    #expect(try Script.history("0 add 3; 1 read nil -> 0; 1 read nil :final? true -> 0").answer("eventual") == "violated")
   }
 
   @Test func theReportShowsTheReading() throws {

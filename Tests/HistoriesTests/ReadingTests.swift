@@ -106,18 +106,19 @@ import Testing
 
   @Test func processes() throws {
     let stale = Script.edn("0 write 1; 0 read nil").replacing(":process", with: ":client")
-    let history = try RecordedHistory(parsing: stale)
+    #expect(try RecordedHistory(parsing: stale).answer("sequential") == "violated")
+    let history = try RecordedHistory(parsing: stale.replacing(":client", with: ":node"))
     #expect(history.answer("linearizable") == "violated")
-    #expect(history.report("sequential").refusal?.contains("--field process=client") == true)
+    #expect(history.report("sequential").refusal?.contains("--field process=node") == true)
     #expect(history.report().refusal != nil)
     var options = ReadingOptions()
     for (name, expected) in [("client", "violated"), ("none", "holds")] {
       options.fields = [.process: name]
       #expect(try RecordedHistory(parsing: stale, options: options).answer("sequential") == expected)
     }
-    let overlapping = Script.edn("0 write 1 (; 1 read nil").replacing(":process", with: ":client")
+    let overlapping = Script.edn("0 write 1 (; 1 read nil").replacing(":process", with: ":node")
     let error = #expect(throws: LogError.self) { try RecordedHistory(parsing: overlapping) }
-    #expect(error?.reason.hasSuffix("--field process=client") == true)
+    #expect(error?.reason.hasSuffix("--field process=node") == true)
   }
 
   /// Detects the same stale read in every format.

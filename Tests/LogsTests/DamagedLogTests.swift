@@ -243,11 +243,17 @@ import Testing
 
   @Test(arguments: Scale.every(small: 3, of: formats)) func anIdleNodeIsAGap(format: Format) throws {
     let names = [format.name, "idle-" + format.name]
-    for idle in ["", "standing by\n", format.head + format.tail] {
-      for (steps, expected) in [(Self.good, VerificationReport.Verdict.inconclusive), (Self.bad, .rejected)] {
-        let text = format.head + format.events(steps).joined() + format.tail
-        #expect(try verify(text, idle, names: names, pattern: format.pattern).verdict == expected)
-      }
+    func verdict(_ steps: [String], _ idle: String, allowing gaps: [Request.Verification.Gap] = []) throws
+      -> VerificationReport.Verdict
+    {
+      let text = format.head + format.events(steps).joined() + format.tail
+      return try verify(text, idle, names: names, pattern: format.pattern, allowing: gaps).verdict
     }
+    for idle in ["", "standing by\n", format.head + format.tail] {
+      #expect(try verdict(Self.good, idle) == .inconclusive)
+      #expect(try verdict(Self.bad, idle, allowing: [.missingLines]) == .rejected)
+    }
+    // Text that was not read may hold the events that would make the log fit.
+    #expect(try verdict(Self.bad, "") == .rejected && verdict(Self.bad, "standing by\n") == .inconclusive)
   }
 }

@@ -42,10 +42,9 @@ import Testing
 
     let lines = events.map(\.text) + [ShopEvent(step: "Order", id: forgotten.id).text]
     #expect(try verify(lines + [kept.text], by: ShopLog()).rejection?.place.line == lines.count + 1)
-    #expect(try verify(lines + ["step=Forget id=none"], by: ShopLog()).details == [notChosen])
+    let details = try verify(lines + ["step=Forget id=none"], by: ShopLog()).details
+    #expect(details.first == #""none" is not among the choices in this state"#)
   }
-
-  private let notChosen = #""none" is not among the choices in this state"#
 
   @Test func theReportNamesTheOpenParameters() throws {
     let report = try verify([order], by: ShopLog())

@@ -106,7 +106,11 @@ extension LayoutInference {
       if let name { assign(.result, to: name) }
       return
     }
-    guard result == nil else { return }
+    guard result == nil else {
+      // The name that the user has given may be that of a field inside the reply.
+      if let known, cells(known).contains(where: { $0.type == .map }) { used.insert(known) }
+      return
+    }
 
     let written = written
     func score(_ name: String?) -> Int { cells(name, in: reads).count { written.contains($0.text) && $0.isScalar } }
@@ -127,6 +131,7 @@ extension LayoutInference {
     findErrorsInResults(written)
 
     guard let result, let argument, !layout.readsValues, score(argument) > 0,
+      cells(result, in: reads).allSatisfy(\.isScalar),
       reads.contains(where: {
         $0[argument] != nil && $0[argument]?.text != $0[result]?.text && !OutcomeWords.isPlaceholder($0[argument]!.text)
       })

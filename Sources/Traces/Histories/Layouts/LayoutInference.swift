@@ -63,6 +63,7 @@ struct LayoutInference {
       assignGivenRoles()
       return
     }
+    used.formUnion([named(given.fields[.final]) ?? standard("final", "final?")].compactMap(\.self))
     findProcess()
     findValues()
     findOutcomes()
