@@ -117,7 +117,7 @@ import Testing
     ("{:type :invoke, :f :read, :process}", 1, "the last key of a map has no value (column 35)"),
     ("{\"kind\": \"invoke\"}", 1, "the event has no type; if the field has a different name, pass --field type=NAME"),
     (
-      "client,phase,op\n0,7,read", 1,
+      "client,phase,op\nann,later,read", 1,
       "the table has no column called type; if the field has a different name, pass --field type=NAME"
     ),
     (

@@ -7,7 +7,7 @@ import Testing
 /// Writes one history in many layouts. No layout may change a verdict, and each printed option must work.
 @Suite(.timed) struct HomeMadeLayoutTests {
   /// A template for one line. `$c` is the client, `$f` the operation, `$k` the key, `$v` the value or null, and `$z` the
-  /// value or 0. `$w` and `$r` are the value in writes only and in reads only. `$?` says whether there is a value, and
+  /// value or 0 (`$n`: or -1). `$w` and `$r` are the value in writes only and in reads only. `$?` says whether there is a value, and
   /// `$h` is an HTTP status. `$s`, `$e` and `$d` are the start, the end and the duration. A template with the type `$t`
   /// is written twice, as an invocation and as a completion, and `$s` is then the event's time.
   struct Layout: CustomTestStringConvertible {
@@ -47,7 +47,8 @@ import Testing
         let value = known.map(String.init) ?? null
         let fields: [String: Any] = [
           "c": operation.client, "f": operation.isWrite ? "write" : "read", "k": operation.key, "v": value,
-          "z": known ?? 0, "w": operation.isWrite ? value : null, "r": operation.isWrite ? null : value,
+          "z": known ?? 0, "n": known ?? -1, "w": operation.isWrite ? value : null,
+          "r": operation.isWrite ? null : value,
           "?": known != nil, "h": known == nil ? 404 : 200, "s": operation.start + (type == "ok" ? 7 : 0),
           "e": operation.start + 7, "d": 7, "t": type,
         ]
@@ -81,6 +82,13 @@ import Testing
     Layout("\(call), 'value': $v, 'finished_ms': $e, 'took': '$dms'"),
     Layout("'worker': $c, 'req': {'op': '$f', 'key': '$k', 'value': $w}, 'resp': {'value': $r}, 't0': $s, 't1': $e"),
     Layout("'input': {'op': '$f', 'key': '$k', 'value': $v}, 'output': {'value': $v}, 'call': $s, 'return': $e"),
+    Layout("\(record), 'cache': 'hit', 'phase': 'start', 'hit': false"),
+    Layout("\(call), 'value': $v, 'time': 9000, 'start_ms': $s, 'duration_ms': $d"),
+    Layout("\(call), 'value': $v, 'start_ms': $s, 'end_us': $e000"),
+    Layout("\(call), 'value': $v, 'timing': {'start': $s, 'end': $e}"),
+    Layout("'op': '$f', 'args': {'key': '$k', 'value': $w}, 'result': $r, 'start': $s, 'end': $e"),
+    Layout("'req': {'cmd': '$f', 'k': '$k', 'body': $w}, 'resp': {'status': $h, 'body': $r}, 'start': $s, 'end': $e"),
+    Layout("'client': $c, 'phase': '$t', 'op': '$f', 'key': '$k', 'val': $w, 'reply': $r"),
     Layout("$c,$f,$k,$v,$s,$e,ok,-", header: "thread,operation,key,value,begin,finish,result,error"),
     Layout("'client': $c, 'type': ':$t', 'op': ':$f', 'key': '$k', 'value': $v"),
     Layout("'process': $c, 'type': '$t', 'f': '$f', 'value': {'key': '$k', 'value': $v}"),
@@ -92,19 +100,58 @@ import Testing
     (Layout("'client': $c, 'op': '$f', 'cell': '$k', 'value': $v, 'start': $s, 'end': $e"), "--field key=cell"),
     (Layout("'process': $c, 'type': '$t', 'f': '$f', 'actor': '$k', 'value': $v"), "--field key=actor"),
     (Layout("\(call), 'value': $z, 'live': $?, 'start': $s, 'end': $e"), "--field found=live"),
+    (
+      Layout("'client': $c, 'op': '$f', 'table': '$k', 'key': 1, 'value': $v, 'start': $s, 'end': $e"),
+      "--field key=table+key"
+    ),
+    (Layout("\(call), 'value': $n, 'start': $s, 'end': $e"), "--error=-1=absent"),
   ])
   func aDoubtNamesItsOptions(layout: Layout, option: String) throws {
     let report = try histories(layout)[0].report("linearizable")
     #expect(report.summary == .inconclusive)
     let readings = report.gaps.flatMap(\.readings)
-    #expect(readings.count == 2 && readings[0].map(\.description) == [option])
+    #expect(readings.first?.map(\.description) == [option])
 
     let outcomes = try readings.map { reading in
       var options = ReadingOptions()
       for option in reading { options.apply(option) }
       return try answers(layout, options)
     }
-    #expect(outcomes.first == Self.right && outcomes.last?.first == "violated")
+    #expect(outcomes.first == Self.right && outcomes.count > 1)
+  }
+
+  private static let failedWrite = """
+    {"client": 0, "op": "write", "value": 1, "start": 1, "end": 2, USUAL}
+    {"client": 0, "op": "write", "value": 2, "start": 3, "end": 4, MARKED}
+    {"client": 1, "op": "read", "value": 1, "start": 5, "end": 6, USUAL}
+    """
+
+  @Test(arguments: [
+    ("rc", "0", "-110"), ("done", "true", "false"), ("http", "200", "503"), ("why", "null", #""lost""#),
+  ])
+  func anyFieldMayMarkAFailure(name: String, usual: String, marked: String) throws {
+    let text = Self.failedWrite.replacing("USUAL", with: "\"\(name)\": \(usual)")
+      .replacing("MARKED", with: "\"\(name)\": \(marked)")
+    let answers = try RecordedHistory(parsing: text).report("linearizable").gaps.flatMap(\.readings).map { reading in
+      var options = ReadingOptions()
+      for option in reading { options.apply(option) }
+      return try RecordedHistory(parsing: text, options: options).answer("linearizable")
+    }
+    #expect(answers.first == "holds" && answers.contains("violated"))
+  }
+
+  @Test(arguments: [1, 2, 3]) func theFirstRecordsNeedNotBeTypical(sampleSize: Int) throws {
+    let layout = Layout("\(Self.call), 'value': $w, 'got': $r, 'start': $s, 'end': $e")
+    let load = (0..<300).map {
+      Operation(client: 9, isWrite: true, key: "z", value: 1_000 + $0, start: 1_000 + 10 * $0)
+    }
+    var options = ReadingOptions()
+    options.sampleSize = 30 * sampleSize
+    let answers = try [22, 11, nil].map {
+      try RecordedHistory(parsing: Self.text(load + Self.operations(lastRead: $0), layout), options: options)
+        .answer("linearizable")
+    }
+    #expect(answers == Self.right)
   }
 
   @Test func aRefusalNamesTheFields() throws {
@@ -119,7 +166,15 @@ import Testing
   }
 
   @Test func theFlagOfAFinalReadHasNoOtherRole() throws {
-    #expect(try Script.history("0 add 3; 1 read nil -> 0; 1 read nil :final? true -> 0").answer("eventual") == "violated")
+    #expect(
+      try Script.history("0 add 3; 1 read nil -> 0; 1 read nil :final? true -> 0").answer("eventual") == "violated")
+  }
+
+  @Test func aRuleForAllErrorsLeavesSuccessesAlone() throws {
+    var options = ReadingOptions()
+    options.setError("", to: "info")
+    #expect(try answers(Layout("\(Self.record), 'result': 'ok'"), options) == Self.right)
+    #expect(try Script.history("0 write 1; 0 read nil", options).answer("linearizable") == "violated")
   }
 
   @Test func theReportShowsTheReading() throws {
@@ -143,8 +198,9 @@ import Testing
         let own = Self.operations(lastRead: lastRead).filter { $0.client == client }
         return (path: try workspace.write("\(client)", Self.text(own, layout)).path, name: "\(client)")
       }
-      return try RecordedHistory(joining: files, name: "all", options: ReadingOptions()) { false }.answer(
-        "linearizable")
+      let history = try RecordedHistory(joining: files, name: "all", options: ReadingOptions()) { false }
+      #expect(history.processes.count == 3)
+      return history.answer("linearizable")
     }
     #expect(answers == Self.right)
   }

@@ -91,14 +91,16 @@ package final class LogFollower {
       record.log = record.log ?? LogFileContext(name: record.file)
     }
     lineCount += 1
-    if lineCount <= watchedLines { record.use = use }
+    // The first lines may all come from one file, and another file may have other fields.
+    let isWatched = lineCount <= watchedLines || record.line < watchedLines / 10 && lineCount <= 100 * watchedLines
+    if isWatched { record.use = use }
 
     do {
       try catchingTraps(with: Unmanaged.passUnretained(self).toOpaque()) {
         Unmanaged<LogFollower>.fromOpaque($0!).takeUnretainedValue().readRecord()
       }
     } catch { throw .fault(error, at: record.error("")) }
-    if lineCount <= watchedLines {
+    if isWatched {
       if thrown == nil { use.note(record) }
       record.use = nil
     }

@@ -288,6 +288,9 @@ package final class CutSearch {
     for index in candidates.indices {
       let event = candidates[index]
       guard try take(event, from: node, at: number) else { continue }
+      if !event.isSkipped, trials.hiddenSteps?.isSensitive(event, in: level(number).nodes[node]) == true {
+        openCovered()
+      }
       // A skipped line does not change the state, so it can be taken immediately without trying other orders.
       if index + 1 < candidates.count, !event.isSkipped {
         open(Task(node: Int32(node), first: Int32(event.process)), at: number)

@@ -2,6 +2,8 @@
 struct FieldLayout: Sendable {
   enum Role: String, CaseIterable {
     case start, end, duration, status, found, result, error, timeout, expected, key, value, request
+    /// The first part of a key that is spread over two fields, and a list of a key and its values.
+    case scope, arguments
     /// The field has a name that the reader knows, but another meaning.
     case none
   }
@@ -13,6 +15,10 @@ struct FieldLayout: Sendable {
   var typeField: String?
   var functionField: String?
   var translatesWords: Bool = false
+  /// The file's own words for an invocation and a completion.
+  var eventWords: (call: String, reply: String)?
+  /// Whether the end of an operation has another unit than its start. `scale` then has the two units.
+  var convertsEnd: Bool = false
   /// The units of a duration and of a moment, in nanoseconds.
   var scale: (duration: Int128, time: Int128) = (1, 1)
   /// Whether `found` is true if nothing was found.
@@ -43,7 +49,8 @@ struct FieldLayout: Sendable {
     case .duration: field(for: .start) == nil ? "start" : "end"
     case .result: "output"
     case .request: "input"
-    case .none?: ""
+    case .arguments: "value"
+    case .none?, .scope: ""
     case let role?: role.rawValue
     }
   }
@@ -68,6 +75,7 @@ extension ReadingOptions {
     let parts = option.value.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     switch option.name {
     case "--field": setField(parts[0], to: parts[1])
+    case "--ignore": ignored.insert(option.value)
     case "--cells": cells = Cells(rawValue: option.value)
     case "--keys": keys = Keys(rawValue: option.value)
     case "--time-unit": timeUnit = TimeUnit(rawValue: option.value)

@@ -5,6 +5,9 @@ struct FieldName {
   /// The words of the name in lower case: `startTimeMs` and `start_time_ms` both have three.
   let words: [String]
 
+  /// The last part of a nested name such as `request.key`.
+  static func leaf(_ name: String) -> FieldName { FieldName(String(name.split(separator: ".").last ?? "")) }
+
   init(_ name: String) {
     var words: [String] = [""]
     var previous: Character = " "
@@ -35,7 +38,8 @@ struct FieldName {
   ]
   private static let moments: Set<String> = set("t ts time timestamp at date datetime when clock")
   private static let aboutTime: Set<String> =
-    units.reduce(moments) { $0.union($1.1) }.union(set("op operation unix epoch wall mono monotonic utc total"))
+    units.reduce(moments) { $0.union($1.1) }.union(
+      set("op operation unix epoch wall mono monotonic utc total timing timings times span"))
   private static let starts: Set<String> = set(
     "start started call called invoke invoked invocation inv begin began sent send issued issue submitted request "
       + "requested req before t0")
@@ -60,21 +64,23 @@ struct FieldName {
   private static let processes: Set<String> = set(
     "process proc pid client cid thread tid worker session goroutine caller")
   private static let places: Set<String> = set(
-    "node server host replica endpoint leader peer region zone addr address port url ip via term epoch attempt attempts "
+    "node server host replica leader peer region zone port ip via term epoch attempt attempts retry "
       + "retries level phase round run seq")
   private static let keys: Set<String> = set("key k")
-  private static let objects: Set<String> = set("object obj register reg path account entity item row doc variable var")
+  private static let objects: Set<String> = set(
+    "object obj register reg path account entity item row doc variable var table bucket collection namespace")
   private static let requests: Set<String> = set("input request req args params")
-  private static let arguments: Set<String> = set("value val v arg argument data payload body written new")
+  private static let arguments: Set<String> = set(
+    "value val v arg argument data payload body written new in amount delta element")
   private static let results: Set<String> = set(
     "output out result res response resp reply answer return returned ret retval read got observed seen")
   private static let statuses: Set<String> = set("status outcome code rc state")
-  private static let errors: Set<String> = set("error err exception exc errno")
+  private static let errors: Set<String> = set("error err exception exc errno errmsg")
   private static let failures: Set<String> = set(
-    "timeout timedout unknown persisted failed failure errored error crashed indeterminate")
-  private static let successes: Set<String> = set("ok success succeeded successful acked acknowledged")
-  private static let presences: Set<String> = set("found exists exist hit present")
-  private static let absences: Set<String> = set("notfound missing miss absent")
+    "timeout timedout unknown persisted failed failure errored error indeterminate")
+  private static let successes: Set<String> = set("ok success succeeded successful")
+  private static let presences: Set<String> = set("found exists exist present")
+  private static let absences: Set<String> = set("notfound missing absent")
   private static let verbs: Set<String> = set("is was has had key")
   private static let expectations: Set<String> = set("expected expect old prev previous compare")
 
@@ -87,7 +93,7 @@ struct FieldName {
   var isArgument: Bool { has(Self.arguments, beside: Self.requests.union(["in", "write", "put"])) }
   var isResult: Bool { has(Self.results, beside: Self.arguments) }
   var isStatus: Bool { has(Self.statuses, beside: Self.results.union(["http", "grpc", "op"])) }
-  var isError: Bool { has(Self.errors, beside: Self.set("message msg code text type kind str string")) }
+  var isError: Bool { has(Self.errors, beside: Self.set("message msg code text type kind class str string")) }
   var isFailure: Bool { has(Self.failures, beside: Self.verbs) }
   var isSuccess: Bool { has(Self.successes, beside: Self.verbs) }
   var isPresence: Bool { has(Self.presences, beside: Self.verbs) }

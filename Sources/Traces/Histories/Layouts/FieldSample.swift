@@ -1,6 +1,7 @@
 import DistCheckLogs
 
-/// The first objects or rows of a history, from which `LayoutInference` finds out what its fields are for.
+/// The objects or rows of a history from which `LayoutInference` finds out what its fields are for: the first ones, and
+/// a stretch after each later one that is new in kind.
 struct FieldSample {
   struct Cell {
     var type: ValueType
@@ -20,6 +21,7 @@ struct FieldSample {
   typealias Item = [String: Cell]
 
   private static var maxParts: Int { 8 }
+  private static var stretch: Int { 200 }
 
   /// The names of the top-level fields, and then those of the nested ones, in order of appearance.
   private(set) var names: [String] = []
@@ -27,11 +29,32 @@ struct FieldSample {
   private(set) var items: [Item] = []
   private(set) var isTable: Bool = false
   private var known: Set<String> = []
+  private let size: Int
+  private var novelty: Novelty = Novelty()
+  /// How many of the next items to take.
+  private var wanted: Int
 
-  init() {}
+  /// - Parameter size: How many items to take from the beginning.
+  init(size: Int) {
+    self.size = size
+    wanted = size
+  }
+
+  private mutating func takes(itemThatIsNew isNew: Bool) -> Bool {
+    if isNew, items.count < 10 * size { wanted = max(wanted, Self.stretch) }
+    defer { wanted = max(0, wanted - 1) }
+    return wanted > 0
+  }
+
+  /// Whether the items are events with no fields but the standard ones, which need no inference.
+  var isStandard: Bool {
+    let standard = ["process", "type", "f", "key", "value", "time", "index", "error", "final", "final?", "node"]
+    return names.allSatisfy(standard.contains) && items.allSatisfy { CSVTable.types.contains($0["type"]?.text ?? "") }
+  }
 
   /// Returns nil unless one of the first lines is the header of a table.
-  init?(table lines: [[UInt8]]) {
+  init?(table lines: [[UInt8]], size: Int) {
+    self.init(size: size)
     func header(at index: Int) -> CSV? {
       guard let header = CSV(header: lines[index], allowsOneColumn: false), header.names.count > 2 else { return nil }
       var row = header.emptyRow
@@ -49,6 +72,12 @@ struct FieldSample {
     var buffer = EventBuffer()
     for line in lines[(start + 1)...] where line != lines[start] {
       guard line.withUnsafeBytes({ row.split($0) }), row.cells.count <= header.names.count else { continue }
+      var isNew = false
+      for (column, cell) in row.cells.enumerated() {
+        isNew = row.bytes[cell.trimmed].withUnsafeBytes { novelty.isNew($0, in: UInt64(column)) } || isNew
+      }
+      guard takes(itemThatIsNew: isNew) else { continue }
+
       buffer.removeAll()
       let map = buffer.open(.object)
       for (name, cell) in zip(header.names, row.cells) where !name.isEmpty {
@@ -60,11 +89,16 @@ struct FieldSample {
         }
       }
       buffer.close(map)
-      buffer.withText { add($0) }
+      buffer.withText { append($0) }
     }
   }
 
   mutating func add(_ event: EventText) {
+    let isNew = novelty.isNew(event)
+    if takes(itemThatIsNew: isNew) { append(event) }
+  }
+
+  private mutating func append(_ event: EventText) {
     var item: Item = [:]
     for (token, value) in event.members(0).prefix(256) {
       let name = event.shown(token)

@@ -42,7 +42,7 @@ struct ItemTranslator {
     guard layout.hasRecords ? name != nil || layout.functionField == nil : type != nil else { return false }
     let function = name.flatMap { options.function(named: Self.word($0, item)) }
 
-    var outcome = try outcome(of: item)
+    var outcome = try outcome(of: item, function)
     var isCall = false
     if let type {
       guard let kind = OutcomeWords.eventType(item.shown(type), options) else { return false }
@@ -78,10 +78,18 @@ struct ItemTranslator {
         buffer.append(name, of: item)
         buffer.append(string: Self.word(value, item))
       case .role(.timeout): if !isNull, isSet(item.shown(value)) { values[.timeout] = value }
-      case .role(let role): if !isNull || role == .value { values[role] = value }
+      case .role(.arguments):
+        let parts = Array(item.elements(value))
+        values[.key] = parts.first
+        if parts.count > 1 { values[.value] = parts.last }
+        if parts.count > 2 { values[.expected] = parts[1] }
+      case .role(let role): if !isNull || role == .value && values[role] == nil { values[role] = value }
       case .parent(let parts, let own, let isKept):
         for (inner, part) in item.members(value) where item.kind(part) != .null {
-          for (wanted, role) in parts where wanted == item.shown(inner) { values[role] = part }
+          for (wanted, role) in parts where wanted == item.shown(inner) && (role != .timeout || isSet(item.shown(part)))
+          {
+            values[role] = part
+          }
         }
         if let own, !isNull { values[own] = value } else if isKept { copy(name, value, item) }
       }
@@ -107,7 +115,7 @@ struct ItemTranslator {
     } else if name == layout.functionField {
       uses.append(.function)
     } else if !parts.isEmpty {
-      let isMessage = ["input", "output"].contains(RecordLayout.plain(name))
+      let isMessage = ["input", "output"].contains(RecordLayout.plain(name)) && !parts.contains { $0.1 == .result }
       uses.append(.parent(parts, own: layout.roles[name], isKept: isMessage))
     } else {
       uses.append(layout.roles[name].map(Use.role) ?? .copied)
@@ -149,6 +157,11 @@ struct ItemTranslator {
   private mutating func appendTimes(_ item: EventText) throws(LogError) {
     guard let length = values[.duration], let anchor = values[.start] ?? values[.end] else {
       append("start", values[.start], item)
+      if layout.convertsEnd, let end = values[.end].flatMap({ RecordedDuration(item.shown($0)) }), end.amount > 0,
+        let ticks = end.ticks(scale: layout.scale)
+      {
+        return append("end", ticks: ticks)
+      }
       return append("end", values[.end], item)
     }
 
@@ -182,13 +195,14 @@ struct ItemTranslator {
     var lacksError: Bool = false
   }
 
-  private mutating func outcome(of item: EventText) throws(LogError) -> Outcome {
+  private mutating func outcome(of item: EventText, _ function: Function?) throws(LogError) -> Outcome {
     var outcome = Outcome(lacksError: values[.error] != nil)
     outcome.error = values[.error].map(item.shown).flatMap { OutcomeWords.isNoError($0, options) ? nil : $0 }
-    if !layout.errorsInResults.isEmpty, let text = values[.result].map(item.shown),
+    let returned: Role = values[.result] == nil && function?.returnsValue == true ? .value : .result
+    if !layout.errorsInResults.isEmpty, let text = values[returned].map(item.shown),
       layout.errorsInResults.contains(text)
     {
-      values[.status] = values.removeValue(forKey: .result)
+      values[.status] = values.removeValue(forKey: returned)
     }
 
     if let word = values[.status].map(item.shown), !word.isEmpty {
@@ -197,6 +211,14 @@ struct ItemTranslator {
       case .outcome(.ok) where word.lowercased() == "true": outcome.flag = true
       case .outcome(let stated): outcome.stated = stated
       case .refusal: outcome.flag = false
+      case .error(let text) where OperationRecords.isZero(text):
+        // The reader would not take a text such as `false` or `nil` for an error.
+        switch ErrorMeaning(of: text, options) {
+        case .absent: outcome.error = "key not found"
+        case .mismatch: outcome.error = "compare failed"
+        case .fail: outcome.stated = .failed
+        case .info, nil: outcome.stated = .unknown
+        }
       case .error(let text): outcome.error = outcome.error ?? text
       case nil: throw LogError(OperationRecords.refusal(ofStatus: word), file: file, line: item.line)
       }
@@ -234,6 +256,9 @@ struct ItemTranslator {
     case .invoke:
       append(eventType: "invoke")
       return true
+    // A client also calls it a failure if it has got no answer.
+    case .outcome(.failed) where OutcomeWords.doubtfulFailures.contains(word.lowercased()) && outcome.error != nil:
+      break
     case .outcome(let own): stated = own == .ok ? stated ?? own : own
     case .unstated:
       if case .error(let text) = OutcomeWords.status(word, options) { outcome.error = outcome.error ?? text }
@@ -272,7 +297,11 @@ struct ItemTranslator {
     }
 
     append("input", values[.request], item)
-    append("key", values[.key], item)
+    if let scope = values[.scope], let key = values[.key] {
+      append("key", text: "\(item.shown(scope))/\(item.shown(key))")
+    } else {
+      append("key", values[.key], item)
+    }
     if layout.hasRecords {
       appendValue("value", argument, item, isSwap: function == .cas)
       if result != nil || hasOwnResult && isRead { appendValue("output", result, item, mayBeMissing: false) }
@@ -303,7 +332,7 @@ struct ItemTranslator {
     let first = buffer.nextValue
     if layout.hasEntries, let entry = Array(item.members(value)).only {
       buffer.appendPair(of: item, entry.name, entry.value)
-    } else if isSwap, layout.field(for: .expected) != nil {
+    } else if isSwap, layout.field(for: .expected) != nil || values[.expected] != nil {
       buffer.appendPair(of: item, values[.expected], value)
     } else {
       buffer.append(value, of: item)

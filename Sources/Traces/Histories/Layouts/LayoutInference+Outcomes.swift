@@ -3,6 +3,7 @@ extension LayoutInference {
   /// Whether the fields beside an event's type may say that its operation failed.
   private var hasOwnOutcomes: Bool {
     layout.hasRecords || operations.contains { if case .unstated = eventType(of: $0) { true } else { false } }
+      || cells(layout.typeField).contains { OutcomeWords.doubtfulFailures.contains($0.text.lowercased()) }
   }
 
   /// Whether the reader finds a field's role by its name, unless the translation takes the field.
@@ -52,6 +53,14 @@ extension LayoutInference {
     return [text]
   }
 
+  /// Whether a flag such as `read` only repeats what kind of operation it is.
+  private func tellsFunction(_ name: String) -> Bool {
+    let kinds = Dictionary(grouping: operations) { function(of: $0) }.values.map {
+      Set(cells(name, in: $0).map(\.text))
+    }
+    return kinds.allSatisfy { $0.count == 1 } && Set(kinds) == [["true"], ["false"]]
+  }
+
   private mutating func findStatus() {
     let known = standard("status", "outcome")
     let asType = layout.hasRecords ? named(given.fields[.type]) ?? standard("type") : nil
@@ -61,11 +70,12 @@ extension LayoutInference {
         > cells.count
     }
 
+    guard layout.field(for: .status) == nil else { return }
     let written = written
-    let leftResults = unused.filter { FieldName($0).isResult && isStatus($0, written) }
+    let leftResults = unused.filter { FieldName($0).isResult && isStatus($0, written) && !tellsFunction($0) }
     let byValues = unused.first { name in
       let field = FieldName(name)
-      return hasStatuses(name) && (field.isStatus || field.isResult || self.words(in: name) != nil)
+      return hasStatuses(name) && (field.isStatus || field.isResult)
         || field.isSuccess && !isStandard(name, "ok", "success")
     }
     let chosen = named(given.roles[.status]) ?? (hasOwnOutcomes ? known ?? leftResults.first ?? byValues : nil)
@@ -92,6 +102,14 @@ extension LayoutInference {
     assign(.status, to: name, isStandard: isKnown)
     if name == asType { options.fields[.type] = nil }
 
+    if !layout.hasRecords, ErrorMeaning(declaredFor: "false", given) == nil,
+      cells(name, in: conditionals).contains(where: { $0.text == "false" })
+    {
+      alternatives.append(
+        .init(
+          doubt: "whether \(name)=false means that the store has refused", own: [Option("--error", "false=info")],
+          other: [Option("--error", "false=mismatch")], isLikelier: true))
+    }
     for word in words.sorted()
     where OutcomeWords.doubtfulFailures.contains(word.lowercased()) && ErrorMeaning(declaredFor: word, given) == nil {
       alternatives.append(
@@ -134,6 +152,50 @@ extension LayoutInference {
     }
   }
 
+  /// Whatever a field is called, it may mark failures if a few operations have another value in it than the rest, and
+  /// none of those has returned anything.
+  mutating func findMarkers() {
+    guard hasOwnOutcomes else { return }
+    for name in unused + unusedNested where !FieldName.leaf(name).isPlace && cells(name).allSatisfy(\.isScalar) {
+      guard !FieldName.leaf(name).isArgument, !isStandard(name, "ok", "success") else { continue }
+      let own = cells(name, in: operations)
+      if layout.hasRecords, result == nil, given.roles[.result] == nil, !own.isEmpty, own.count == conditionals.count,
+        cells(name, in: conditionals).count(where: { $0.type == .boolean }) == own.count
+      {
+        layout.readsValues = true
+        result = name
+        assign(.result, to: name)
+        continue
+      }
+
+      let groups = Dictionary(grouping: operations) { $0[name]?.text ?? "" }
+      guard 2...6 ~= groups.count,
+        let (usual, most) = groups.max(by: { ($0.value.count, $0.key) < ($1.value.count, $1.key) }),
+        2 * most.count > operations.count, !tellsFunction(name)
+      else { continue }
+      let marked = groups.filter { $0.key != usual && !$0.key.isEmpty }
+      let hasAnswers = marked.values.joined().contains { item in
+        function(of: item)?.returnsValue == true
+          && returned.flatMap { item[$0] }.map { !OutcomeWords.isPlaceholder($0.text) } == true
+      }
+      guard !marked.isEmpty, !hasAnswers, let other = options(marking: marked.keys.sorted(), in: name, usual: usual)
+      else { continue }
+      alternatives.append(
+        .init(
+          doubt: "whether \(name) marks the operations that failed", own: [Option("--ignore", name)], other: other,
+          isLikelier: true, field: name))
+    }
+  }
+
+  private func options(marking words: [String], in name: String, usual: String) -> [Option]? {
+    if OutcomeWords.isNoError(usual, given) {
+      return given.roles[.timeout] == nil ? [Self.option("timeout", name)] : nil
+    }
+    guard layout.field(for: .status) == nil, OutcomeWords.status(usual, given) == .outcome(.ok) else { return nil }
+    let unknown = words.filter { [nil, .refusal].contains(OutcomeWords.status($0, given)) }
+    return [Self.option("status", name)] + unknown.map { Option("--error", "\($0)=info") }
+  }
+
   /// Finds a flag that says whether a read has found a value, beside a placeholder such as 0.
   mutating func findPresence() {
     guard let returned else { return }
@@ -145,7 +207,7 @@ extension LayoutInference {
       return (Set(flags.filter { !$0.isPlaceholder }.map(\.flag)), Set(flags.filter(\.isPlaceholder).map(\.flag)))
     }
     let flags = unused.filter { name in
-      let cells = cells(name, in: reads)
+      let cells = cells(name, in: reads + operations.filter { function(of: $0) == .contains })
       return !cells.isEmpty && cells.allSatisfy { OutcomeWords.flag($0.text) != nil }
     }
 
@@ -164,7 +226,7 @@ extension LayoutInference {
       alternatives.append(
         .init(
           doubt: "whether \(name) says that a read found nothing", own: [Self.option("found", nil)],
-          other: [Self.option("found", name)], isLikelier: true))
+          other: [Self.option("found", name)], isLikelier: true, field: name))
     }
   }
 }

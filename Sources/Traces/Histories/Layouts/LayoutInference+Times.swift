@@ -7,7 +7,7 @@ extension LayoutInference {
 
   /// Returns whether the items are records.
   mutating func findTimes() throws(LogError) -> Bool {
-    let times = unused.filter { name in
+    let times = (unused + unusedNested).filter { name in
       let cells = cells(name)
       return !cells.isEmpty && 2 * cells.count { $0.time != nil || RecordedDuration($0.text) != nil } > cells.count
     }
@@ -16,7 +16,7 @@ extension LayoutInference {
     var duration = try required(.duration) ?? nil
     if let start, duration == nil, given.roles[.start] == nil, given.roles[.end] == nil,
       end != nil || !hasOtherEnd(times),
-      end != nil || standard("input") != nil
+      end != nil || standard("input") != nil, end.flatMap({ units(of: $0, and: start) }) == nil
     {
       // The reader knows these names.
       used.formUnion([start, end].compactMap(\.self))
@@ -26,7 +26,10 @@ extension LayoutInference {
     if given.roles[.start] == nil { start = start ?? times.first { FieldName($0).isStart } }
     let ends = times.filter { $0 != start && $0 != duration }
     if given.roles[.end] == nil, duration == nil || start == nil {
-      end = end ?? ends.first { (FieldName($0).isEnd || start != nil && FieldName($0).isMoment) && follows($0, start) }
+      // Beside a start and a duration, another timestamp is that of the logger.
+      let mayBeAnyMoment = start != nil && !ends.contains { FieldName($0).isDuration }
+      end =
+        end ?? ends.first { (FieldName($0).isEnd || mayBeAnyMoment && FieldName($0).isMoment) && follows($0, start) }
     }
     if given.roles[.duration] == nil, start == nil || end == nil {
       let others = ends.filter { $0 != end }
@@ -49,6 +52,10 @@ extension LayoutInference {
 
     if let start { assign(.start, to: start) }
     if let end, start == nil || duration == nil { assign(.end, to: end) }
+    if let start, let end, duration == nil, let units = units(of: end, and: start) {
+      layout.scale = units
+      layout.convertsEnd = true
+    }
     if let duration { try assignDuration(duration, beside: start ?? end!) }
     if let end, duration == nil, given.roles[.end] == nil, FieldName(end).mayBeDuration { doubt(end) }
     // The reader would prefer these to the translation's own.
@@ -56,6 +63,12 @@ extension LayoutInference {
       assign(.none, to: name, isStandard: true)
     }
     return true
+  }
+
+  /// The units of two fields in nanoseconds, if their names give different ones.
+  private func units(of end: String, and start: String) -> (Int128, Int128)? {
+    guard let own = FieldName(end).unit, let other = FieldName(start).unit, own != other else { return nil }
+    return (own.nanoseconds, other.nanoseconds)
   }
 
   private func hasOtherEnd(_ times: [String]) -> Bool {
@@ -140,7 +153,12 @@ extension LayoutInference {
     let own = stated ?? FieldName(name).unit ?? cells(name).lazy.compactMap { RecordedDuration($0.text)?.unit }.first
     let first = cells(moment).lazy.compactMap(\.time).first
     let time = first?.isDate == true ? .seconds : given.timeUnit ?? FieldName(moment).unit ?? first?.impliedUnit
-    guard own != nil || time != nil else { return }
+    guard own != nil || time != nil else {
+      guard let process, hasOverlaps(within: process, spans(layout)) else { return }
+      throw LogError(
+        "a client's operations would overlap if \(name) had the same unit as \(moment); give both units, as in "
+          + "--time-unit seconds --field duration=\(name):ms", file: file)
+    }
     if let own, let time { return layout.scale = (own.nanoseconds, time.nanoseconds) }
 
     // The unknown unit is most likely the known one. It is implausible if a client's operations would overlap, or if

@@ -6,16 +6,29 @@ extension LayoutInference {
     return Set(values.filter { $0.isScalar && $0.type != .null }.map(\.text) + [given.initial].compactMap(\.self))
   }
 
+  var conditionals: [Item] { operations.filter { function(of: $0)?.isConditional == true } }
+
   /// The field in which reads have their results.
   var returned: String? { layout.readsValues ? argument : result ?? argument }
 
   mutating func findValues() {
     findMessages()
     findArgument()
-    if layout.hasRecords || given.roles[.result] != nil || layout.translatesWords { findResult() }
+    let hasOwnNames = layout.translatesWords || layout.field(for: .value) != nil
+    if layout.hasRecords || given.roles[.result] != nil || hasOwnNames {
+      findResult()
+    }
+    findWordsInResults()
 
     let swaps = cells(argument, in: items.filter { function(of: $0) == .cas })
     let isSplit = !sample.isTable && !swaps.isEmpty && swaps.allSatisfy(\.isScalar)
+    if swaps.isEmpty, let old = named(given.roles[.expected]) ?? unused.first(where: { FieldName($0).isExpectation }),
+      let new = unused.first(where: { FieldName($0).isArgument && !cells($0, in: conditionals).isEmpty })
+    {
+      // A `cas` has a field of its own for its new value.
+      assign(.expected, to: old)
+      return assign(.value, to: new)
+    }
     if let name = named(given.roles[.expected]) ?? (isSplit ? unused.first { FieldName($0).isExpectation } : nil) {
       assign(.expected, to: name)
     }
@@ -23,12 +36,12 @@ extension LayoutInference {
 
   /// Finds the maps that hold a record's request and its reply.
   private mutating func findMessages() {
-    guard layout.hasRecords, let path = layout.functionField?.split(separator: "."), path.count == 2 else { return }
-    let request = String(path[0])
+    guard layout.hasRecords, let request else { return }
     used.insert(request)
     if RecordLayout.plain(request) != "input" { assign(.request, to: request) }
     key = standard("\(request).key")
     argument = standard("\(request).value", "\(request).val", "\(request).arg")
+    used.formUnion([key, argument].compactMap(\.self))
   }
 
   private mutating func findArgument() {
@@ -47,14 +60,34 @@ extension LayoutInference {
       used.insert(known)
       return findKeysInValues(known)
     }
-    let candidates = unused.filter { 2 * cells($0, in: updates).count > updates.count && !FieldName($0).isMoment }
-    if let name = candidates.first(where: { FieldName($0).isArgument }) {
+    let calls = calls.filter { function(of: $0)?.takesArgument == true }
+    let candidates = (unused + unusedNested).filter { name in
+      let cells = cells(name, in: calls)
+      return 2 * cells.count > calls.count && !FieldName(name).isMoment && !FieldName.leaf(name).isKey
+        && cells.contains { $0.type != .boolean }
+    }
+    if let name = candidates.first(where: { FieldName.leaf($0).isArgument }) {
+      argument = name
+      assign(.value, to: name)
+    } else if let name = candidates.first(where: hasPositionalArguments) {
+      (key, argument) = (name, name)
+      assign(.arguments, to: name)
+    } else if !calls.isEmpty, operations.allSatisfy({ [.add, .remove, .contains].contains(function(of: $0)) }),
+      given.fields[.key] == nil, let name = standard("key")
+    {
+      // A set's elements are often called its keys.
       argument = name
       assign(.value, to: name)
     } else {
       // Values are seldom written twice, and are read again.
       layout.candidates[.value] = candidates.max { matches(in: $0, of: $0) < matches(in: $1, of: $1) }
     }
+  }
+
+  /// Whether a field has lists such as `["x", 1]` for writes, and `["x"]` for reads.
+  private func hasPositionalArguments(_ name: String) -> Bool {
+    let lists = cells(name, in: calls.filter { function(of: $0)?.returnsValue == true })
+    return FieldName(name).isRequest && !lists.isEmpty && lists.allSatisfy { $0.type == .list && $0.parts.count == 1 }
   }
 
   /// The number of distinct values that updates have in one field, and reads in another.
@@ -115,6 +148,7 @@ extension LayoutInference {
     let written = written
     func score(_ name: String?) -> Int { cells(name, in: reads).count { written.contains($0.text) && $0.isScalar } }
     let candidates = unused.filter { FieldName($0).isResult && $0 != given.roles[.status] }
+    if splitReply(among: candidates + [known].compactMap(\.self)) { return }
     let replies = candidates.filter { name in cells(name).contains { $0.type == .map } && known == nil }
     let best = candidates.filter { score($0) > 0 || argument == nil }.max { score($0) < score($1) }
 
@@ -128,7 +162,6 @@ extension LayoutInference {
       result = name
       assign(.result, to: name)
     }
-    findErrorsInResults(written)
 
     guard let result, let argument, !layout.readsValues, score(argument) > 0,
       cells(result, in: reads).allSatisfy(\.isScalar),
@@ -140,6 +173,24 @@ extension LayoutInference {
       .init(
         doubt: "whether reads return \(result) or \(argument)", own: [Self.option("result", result)],
         other: [Self.option("result", nil)]))
+  }
+
+  /// Takes a reply apart if the reader would not understand its status, such as an HTTP code.
+  private mutating func splitReply(among replies: [String]) -> Bool {
+    for reply in replies where given.roles[.status] == nil {
+      let parts = sample.nestedNames.filter { $0.hasPrefix("\(reply).") }
+      guard let status = parts.first(where: { FieldName.leaf($0).isStatus }),
+        !cells(status).allSatisfy({ OperationRecords.isStatus($0.text) }),
+        let value = parts.first(where: { FieldName.leaf($0).isArgument || FieldName.leaf($0).isResult && $0 != status })
+      else { continue }
+      used.insert(reply)
+      result = value
+      assign(.result, to: value)
+      assign(.status, to: status)
+      if let error = parts.first(where: { FieldName.leaf($0).isError }) { assign(.error, to: error) }
+      return true
+    }
+    return false
   }
 
   /// A field for results in which no read has a value that was written. That may be just what is wrong with the store.
@@ -155,29 +206,54 @@ extension LayoutInference {
     let cells = cells(name, in: reads)
     let successes = cells.filter { OutcomeWords.status($0.text, given) == .outcome(.ok) }
     // A counter returns numbers that nobody has written.
-    let isCounted = items.contains { function(of: $0) == .add } && successes.allSatisfy { $0.type == .number }
+    let isCounted =
+      items.contains { function(of: $0) == .add } && successes.allSatisfy { $0.type == .number }
+      && self.cells(argument, in: reads).allSatisfy { OutcomeWords.isPlaceholder($0.text) }
     return 2 * successes.count > cells.count && !isCounted
       && cells.allSatisfy { $0.isScalar && !written.contains($0.text) }
   }
 
-  private mutating func findErrorsInResults(_ written: Set<String>) {
-    guard let result else { return }
-    let plain = operations.filter {
-      function(of: $0).map { !Answers.functions.contains($0) && $0 != .contains } ?? false
+  /// Finds the words among the results that nobody has written, and that are errors or say that there is no value.
+  private mutating func findWordsInResults() {
+    guard let returned else { return }
+    let plain = operations.filter { item in
+      guard let function = function(of: item), !Answers.functions.contains(function), function != .contains else {
+        return false
+      }
+      return function.returnsValue || returned == result
     }
-    let words = Set(cells(result, in: plain).filter { $0.type == .string }.map(\.text)).subtracting(written)
-    layout.errorsInResults = words.filter { word in
-      Int(word) == nil && ![nil, .outcome(.ok), .refusal].contains(OutcomeWords.status(word, given))
+    let texts = cells(returned, in: plain).filter { $0.type == .string || $0.text == "-1" }.map(\.text)
+    let isCounter = items.contains { function(of: $0) == .add }
+    for word in Set(texts).subtracting(written).sorted() where !(isCounter && word == "-1") {
+      let isDeclared = given.errors.contains { $0.text == word }
+      let status = OutcomeWords.status(word, given)
+      if OutcomeWords.maySayNothing(word), !isDeclared, status != .outcome(.ok), status == nil || returned != result {
+        alternatives.append(
+          .init(
+            doubt: "whether \(word) means that there is no value", own: [Option("--error", "\(word)=ok")],
+            other: [Option("--error", "\(word)=absent")], isLikelier: true))
+      } else if isDeclared || Int(word) == nil && ![nil, .outcome(.ok), .refusal].contains(status),
+        layout.hasRecords || isDeclared || returned == result
+      {
+        layout.errorsInResults.insert(word)
+      }
     }
     guard !layout.errorsInResults.isEmpty else { return }
-    assign(.result, to: result, isStandard: true)
+    if layout.roles[returned] == nil { assign(returned == result ? .result : .value, to: returned, isStandard: true) }
     layout.choices.append(
-      "\(layout.errorsInResults.sorted().prefix(5).joined(separator: " and ")) in \(result) is no value")
+      "\(layout.errorsInResults.sorted().prefix(5).joined(separator: " and ")) in \(returned) is no value")
   }
 
   // MARK: Keys
 
   mutating func findKey() {
+    if let parts = given.fields[.key]?.split(separator: "+").map(String.init), parts.count == 2,
+      parts.allSatisfy(sample.names.contains)
+    {
+      assign(.scope, to: parts[0])
+      return lift(.key, from: parts[1])
+    }
+    defer { findScope() }
     if case let name?? = named(given.fields[.key]), sample.nestedNames.contains(name), layout.field(for: .key) == nil {
       return lift(.key, from: name)
     }
@@ -188,32 +264,41 @@ extension LayoutInference {
       return used.formUnion([key].compactMap(\.self))
     }
 
-    let request = layout.functionField?.split(separator: ".").dropLast().first
-    let nested = sample.nestedNames.filter { name in
-      request.map { name.hasPrefix("\($0).") } == true && name != argument && !used.contains(name)
-    }
+    let nested = unusedNested.filter { $0 != argument }
     let candidates = (unused + nested).filter(mayBeKey)
-    if let name = candidates.first(where: { FieldName(String($0.split(separator: ".").last ?? "")).isKey }) {
+    if let name = candidates.first(where: { FieldName.leaf($0).isKey }) {
       key = name
       return nested.contains(name) ? lift(.key, from: name) : rename(.key, to: name)
     }
-    for name in candidates.filter({ FieldName($0).isObject || separatesValues($0) }).prefix(3) {
+    for name in candidates.filter({ FieldName.leaf($0).isObject || separatesValues($0) }).prefix(3) {
       alternatives.append(
         .init(
           doubt: "whether the field \(name) is a key", own: [Self.option("key", nil)],
-          other: [Self.option("key", name)], isLikelier: true))
+          other: [Self.option("key", name)], isLikelier: true, field: name))
+    }
+  }
+
+  /// Two tables may each have a row with the same key.
+  private mutating func findScope() {
+    guard let key, given.fields[.key] == nil, sample.names.contains(key), layout.roles[key] != .arguments else {
+      return
+    }
+    for name in unused where FieldName(name).isObject && mayBeKey(name) {
+      alternatives.append(
+        .init(
+          doubt: "whether the field \(name) is a part of the key", own: [Self.option("key", key)],
+          other: [Self.option("key", "\(name)+\(key)")], isLikelier: true))
     }
   }
 
   /// Whether every operation has one of a few names in a field, which do not just tell its kind or its place.
   private func mayBeKey(_ name: String) -> Bool {
-    let calls = layout.hasRecords ? items : items.filter(isInvocation)
     let cells = cells(name, in: calls)
     let count = Set(cells.map(\.text)).count
     guard cells.count == calls.count, count > 1, cells.allSatisfy({ $0.type == .string || $0.type == .number }) else {
       return false
     }
-    let field = FieldName(name)
+    let field = FieldName.leaf(name)
     if field.isKey || field.isObject { return true }
 
     let kinds = Dictionary(grouping: calls) { function(of: $0) }.values

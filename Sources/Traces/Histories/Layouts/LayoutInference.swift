@@ -15,11 +15,13 @@ struct LayoutInference {
     var own: [Option]
     var other: [Option]
     var isLikelier: Bool = false
+    /// The unused field to which the other reading gives a role. Two such readings of one field exclude each other.
+    var field: String?
   }
 
   let sample: FieldSample
   let file: String
-  let given: ReadingOptions
+  private(set) var given: ReadingOptions
   var options: ReadingOptions
   var alternatives: [Alternative] = []
   /// The items that are records or events, and not unrelated output.
@@ -48,6 +50,7 @@ struct LayoutInference {
     layout.sampledNames = Set(sample.names)
 
     findFunction()
+    findSpellingsOfFunctions()
     if !findEventType() {
       if let name = layout.functionField { items.removeAll { $0[name] == nil } }
       findProcessByName()
@@ -67,14 +70,42 @@ struct LayoutInference {
     findProcess()
     findValues()
     findOutcomes()
-    findKey()
     findPresence()
+    findMarkers()
+    findKey()
     findTypesOfValues()
+    combineAlternatives()
+  }
+
+  /// A history that is misread in two ways has the same verdict if only one of them is corrected.
+  private mutating func combineAlternatives() {
+    var fields: Set<String> = []
+    let likelier = alternatives.filter { $0.isLikelier && $0.field.map { fields.insert($0).inserted } ?? true }.prefix(
+      3)
+    guard likelier.count > 1 else { return }
+    let both = Alternative(
+      doubt: likelier.map(\.doubt).joined(separator: ", and on "), own: likelier.flatMap(\.own),
+      other: likelier.flatMap(\.other), isLikelier: true)
+    alternatives.insert(both, at: min(alternatives.count, 3))
   }
 
   // MARK: The sample
 
   var unused: [String] { sample.names.filter { !used.contains($0) && !given.ignored.contains($0) } }
+
+  /// The fields inside the maps that have no role of their own, or that are the request.
+  var unusedNested: [String] {
+    let parents = unused + [request].compactMap(\.self)
+    return sample.nestedNames.filter { name in
+      !used.contains(name) && !given.ignored.contains(name) && parents.contains { name.hasPrefix("\($0).") }
+    }
+  }
+
+  /// The map that has the name of the operation, if there is one.
+  var request: String? {
+    guard let name = layout.functionField, sample.nestedNames.contains(name) else { return nil }
+    return String(name.prefix { $0 != "." })
+  }
 
   func cells(_ name: String?, in items: [Item]? = nil) -> [FieldSample.Cell] {
     name.map { name in (items ?? self.items).compactMap { $0[name] } } ?? []
@@ -91,13 +122,14 @@ struct LayoutInference {
   }
 
   func eventType(of item: Item) -> OutcomeWords.EventType? {
-    layout.typeField.flatMap { item[$0] }.flatMap { OutcomeWords.eventType($0.text, given) }
+    layout.typeField.flatMap { item[$0] }.flatMap { OutcomeWords.eventType($0.text, options) }
   }
 
   func isInvocation(_ item: Item) -> Bool { if case .invoke = eventType(of: item) { true } else { false } }
 
   /// One item for each operation that has ended.
   var operations: [Item] { layout.hasRecords ? items : items.filter { !isInvocation($0) } }
+  var calls: [Item] { layout.hasRecords || !items.contains(where: isInvocation) ? items : items.filter(isInvocation) }
   var reads: [Item] { operations.filter { function(of: $0)?.returnsValue == true } }
   var updates: [Item] { items.filter { function(of: $0)?.takesArgument == true } }
 
@@ -148,7 +180,7 @@ struct LayoutInference {
   private mutating func findFunction() {
     func share(of name: String) -> Double {
       let cells = cells(name)
-      let known = cells.count { given.function(named: String($0.text.trimmingPrefix(":"))) != nil }
+      let known = cells.count { meaning(ofFunction: String($0.text.trimmingPrefix(":"))) != nil }
       return Double(known) / Double(max(1, cells.count))
     }
     let standardNames = ["f", "op", "operation", "method", "kind", "type"]
@@ -169,22 +201,68 @@ struct LayoutInference {
     layout.functionField = name
     used.insert(name)
     if cells(name).contains(where: { $0.text.hasPrefix(":") }) { layout.translatesWords = true }
-    if given.fields[.f] == nil, name != standards.first, !name.contains(".") { rename(.f, to: name) }
+    if sample.nestedNames.contains(name) {
+      // The reader looks inside the request by itself.
+      options.fields[.f] = String(name.drop { $0 != "." }.dropFirst())
+    } else if given.fields[.f] == nil, name != standards.first {
+      rename(.f, to: name)
+    }
+  }
+
+  /// Besides the reader's own names, this knows Redis's, and those of `--function` in any case.
+  private func meaning(ofFunction name: String) -> String? {
+    if let known = given.function(named: name) { return "\(known.name)" }
+    return given.functions.first { $0.key.lowercased() == name.lowercased() }?.value
+      ?? (given.workload == nil && !given.ignored.contains(name)
+        ? ["set": "write", "del": "delete"][name.lowercased()] : nil)
+  }
+
+  private mutating func findSpellingsOfFunctions() {
+    for name in Set(cells(layout.functionField).map { String($0.text.trimmingPrefix(":")) }).sorted() {
+      guard given.function(named: name) == nil, given.functions[name] == nil, let meaning = meaning(ofFunction: name)
+      else { continue }
+      given.functions[name] = meaning
+      options.functions[name] = meaning
+      layout.choices.append("\(name) is \(meaning)")
+    }
+  }
+
+  /// A field with two words holds the types of events if each client alternates between them.
+  private mutating func findEventWords(in name: String) {
+    guard let words = words(in: name), words.count == 2, let call = cells(name).first?.text,
+      words.contains(where: { OutcomeWords.eventType($0, given) == nil }),
+      let reply = words.first(where: { $0 != call })
+    else { return }
+    var running = 0
+    for cell in cells(name).prefix(given.sampleSize / 2) where running >= 0 { running += cell.text == call ? 1 : -1 }
+    guard running >= 0, 3 * cells(name).count(where: { $0.text == reply }) > items.count else { return }
+    layout.eventWords = (call, reply)
+    layout.choices.append("\(call) is an invocation and \(reply) a completion")
   }
 
   /// Returns whether the items are events.
   private mutating func findEventType() -> Bool {
+    if case let name?? = named(given.fields[.type]) { findEventWords(in: name) }
     func kinds(_ name: String) -> (invocations: Int, completions: Int, others: Int) {
-      let types = cells(name).map { OutcomeWords.eventType($0.text, given) }
+      let types = cells(name).map { OutcomeWords.eventType($0.text, options) }
       let invocations = types.count { if case .invoke = $0 { true } else { false } }
       let others = types.count { $0 == nil }
       return (invocations, types.count - invocations - others, others)
     }
     let candidates =
       named(given.fields[.type]).map { $0.map { [$0] } ?? [] } ?? [standard("type")].compactMap(\.self) + unused
+    // Records with both their times may have a field such as `phase` for other purposes.
+    let hasSpans =
+      given.fields[.type] == nil
+      && [\FieldName.isStart, \.isEnd].allSatisfy { test in
+        sample.names.contains {
+          FieldName($0)[keyPath: test] && 2 * cells($0).count { $0.time != nil } > items.count + 1
+        }
+      }
     let withCalls = candidates.first { name in
       let (invocations, completions, others) = kinds(name)
-      return invocations > 0 && completions > 0 && others <= invocations || cells(name).contains { $0.text == "invoke" }
+      return invocations > 0 && completions > 0 && others <= invocations && !hasSpans
+        || cells(name).contains { $0.text == "invoke" }
     }
     // A file may have only completions. Records can have such a field too, for their status.
     let own = named(given.fields[.type]) ?? standard("type")
@@ -217,6 +295,12 @@ struct LayoutInference {
 
   private mutating func findProcess() {
     if !layout.hasRecords { findProcessByName() }
+    defer { if !layout.hasRecords { findTimeOfEvents() } }
+    if given.isJoined, given.fields[.process] == nil, let name = process, Set(cells(name).map(\.text)).count == 1 {
+      // Each client has called itself by the same number in its own file.
+      process = nil
+      return assign(.none, to: name)
+    }
     guard process == nil, given.fields[.process] == nil else { return }
     let fitting = unused.filter { name in
       let cells = cells(name)
@@ -227,11 +311,27 @@ struct LayoutInference {
     rename(.process, to: name)
   }
 
+  /// A time that contradicts the order of the lines must not go unnoticed, whatever it is called.
+  private mutating func findTimeOfEvents() {
+    guard given.fields[.time] == nil, sample.spelling(of: "time") == nil, let process else { return }
+    func rises(_ name: String, in items: [Item]) -> Bool {
+      let times = cells(name, in: items).compactMap { $0.time?.ticks }
+      return times.count == items.count && zip(times, times.dropFirst()).allSatisfy(<=)
+    }
+    let histories = Dictionary(grouping: items) { $0[process]?.text }.values
+    let found = unused.first { name in
+      FieldName(name).mayBeDuration && (given.isJoined || !rises(name, in: items))
+        && histories.allSatisfy { rises(name, in: $0) }
+    }
+    if let found { rename(.time, to: found) }
+  }
+
   /// Whether two operations overlap that have the same value in a field.
   func hasOverlaps(within name: String) -> Bool {
     guard !layout.hasRecords else { return hasOverlaps(within: name, spans(layout)) }
     var running: Set<String> = []
-    return items.contains { item in
+    // The later parts of the sample lack the events in between.
+    return items.prefix(given.sampleSize / 2).contains { item in
       let text = item[name]?.text ?? ""
       return isInvocation(item) ? !running.insert(text).inserted : running.remove(text) == nil
     }

@@ -1,6 +1,6 @@
 import DistCheckLogs
 
-/// Reads the lines of a history under the layout that its first lines suggest, and under each other plausible one. The
+/// Reads the lines of a history under the layout that a sample of them suggests, and under each other plausible one. The
 /// other readings become the history's rivals.
 struct LayoutReader {
   private enum Input {
@@ -10,6 +10,8 @@ struct LayoutReader {
   }
 
   private static var maxAlternatives: Int { 6 }
+  /// The lines are kept until the layout is known, so a larger file is judged by its beginning.
+  private static var maxHeadBytes: Int { 128 << 20 }
 
   private let file: String
   private let options: ReadingOptions
@@ -26,7 +28,7 @@ struct LayoutReader {
     self.options = options
     self.isStopped = isStopped
     surveyor = HistoryReader(file: file, options: options)
-    surveyor?.events.sample = FieldSample()
+    surveyor?.events.sample = FieldSample(size: options.sampleSize)
   }
 
   var allowsPieces: Bool { reader?.allowsPieces ?? surveyor?.allowsPieces ?? true }
@@ -83,18 +85,18 @@ struct LayoutReader {
 
   private var hasSample: Bool {
     guard let surveyor, surveyor.hasFields else { return true }
-    let count = surveyor.events.sample?.items.count ?? 0
-    let wanted = options.sampleSize
-    return count >= wanted || count >= 50 && headBytes > 2_000 * wanted || headBytes > ItemSplitter.longestEvent
-      || count == 0 && !surveyor.isInItem && head.count > wanted
+    if headBytes > Self.maxHeadBytes { return true }
+    // Testing the sample once is enough, because it has its first items by then.
+    return head.count == 2 * options.sampleSize
+      && surveyor.events.sample.map { !$0.items.isEmpty && $0.isStandard } == true
   }
 
   private mutating func begin() throws(LogError) {
     guard let surveyor = surveyor.take() else { return }
-    var sample = surveyor.hasFields ? surveyor.events.sample ?? FieldSample() : FieldSample()
+    var sample = (surveyor.hasFields ? surveyor.events.sample : nil) ?? FieldSample(size: 0)
     if surveyor.hasFields, sample.items.isEmpty {
-      sample =
-        FieldSample(table: head.compactMap { if case .line(let bytes, _, _, _) = $0 { bytes } else { nil } }) ?? sample
+      let lines = head.compactMap { if case .line(let bytes, _, _, _) = $0 { bytes } else { nil } }
+      sample = FieldSample(table: lines, size: options.sampleSize) ?? sample
     }
 
     func makeReader(_ inference: LayoutInference) -> HistoryReader {

@@ -25,7 +25,8 @@ enum OutcomeWords {
   /// A completion's type is `unstated` if the word does not say whether the operation succeeded.
   static func eventType(_ word: String, _ options: ReadingOptions) -> EventType? {
     let plain = plain(word)
-    if invocations.contains(plain) { return .invoke }
+    if invocations.contains(plain) || word == options.layout.eventWords?.call { return .invoke }
+    if word == options.layout.eventWords?.reply { return .unstated }
     if completions.contains(plain) || plain == "error" { return .unstated }
     return switch status(word, options) {
     case .outcome(let outcome) where Int(plain) == nil && plain != "true": .outcome(outcome)
@@ -38,9 +39,12 @@ enum OutcomeWords {
   static func status(_ word: String, _ options: ReadingOptions) -> Status? {
     if options.successes.contains(word) { return .outcome(.ok) }
     if options.refusals.contains(word) { return .refusal }
-    if ErrorMeaning(declaredFor: word, options) != nil { return .error(word) }
-
     let plain = plain(word)
+    // A recorded outcome takes precedence over a rule for the text of errors.
+    let isOutcome =
+      successes.contains(plain) && !options.errors.contains { $0.text == word } || ["fail", "info"].contains(plain)
+    if !isOutcome, !word.hasPrefix("20"), ErrorMeaning(declaredFor: word, options) != nil { return .error(word) }
+
     if successes.contains(plain) { return .outcome(.ok) }
     if plain == "fail" || doubtfulFailures.contains(plain) { return .outcome(.failed) }
     if ["info", "unknown", "timeout"].contains(plain) { return .outcome(.unknown) }
@@ -49,7 +53,8 @@ enum OutcomeWords {
     if let code = Int(word.prefix(3)), word.dropFirst(3).first ?? " " == " " {
       return 200..<300 ~= code ? .outcome(.ok) : 400..<600 ~= code ? .error(word) : nil
     }
-    return ["error", "err"].contains(plain) || ErrorCodes.meaning(of: word) != nil ? .error(word) : nil
+    let first = Self.plain(String(word.prefix { $0 != " " }))
+    return ["error", "err"].contains(first) || ErrorCodes.meaning(of: word) != nil ? .error(word) : nil
   }
 
   /// Whether the text in a field for errors says that there was none. Tables need a text for an empty cell.
@@ -63,6 +68,12 @@ enum OutcomeWords {
     let word = text.lowercased()
     if ["true", "t", "yes", "y", "1", "1.0"].contains(word) { return true }
     return ["false", "f", "no", "n", "0", "0.0", ""].contains(word) ? false : nil
+  }
+
+  /// Whether a text that nobody has written may be a client library's way to print that there is no value.
+  static func maySayNothing(_ text: String) -> Bool {
+    ["-", "-1"].contains(text)
+      || ["nil", "null", "none", "na", "undefined", "empty", "missing", "absent", "notfound"].contains(plain(text))
   }
 
   /// Whether a program may have written this value in the place of one that it did not find.

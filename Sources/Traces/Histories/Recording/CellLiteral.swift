@@ -13,6 +13,7 @@ struct CellLiteral {
     guard let first = text.first, let last = text.last else { return .null }
     switch Unicode.Scalar(first) {
     case "0"..."9", "-", "+", ".": return numberKind(of: text) == nil ? .text : .number
+    case "(" where isEqual(text, "(nil)"): return .null
     case "[", "(", "{": return "])}".utf8.contains(last) ? .collection : .text
     case "#": return text.starts(with: "#{".utf8) && last == UInt8(ascii: "}") ? .collection : .text
     case ":":

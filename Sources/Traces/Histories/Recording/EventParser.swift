@@ -153,7 +153,8 @@ struct EventParser {
   /// - Parameter original: The item as the file has it.
   private mutating func add(_ event: EventText, original: EventText) throws(LogError) {
     if isFirst { records = OperationRecords(first: event, &builder) }
-    if let isRecord = try records?.take(event, builder) {
+    let file = joined == nil ? nil : fileEnds.count { $0 < event.line }
+    if let isRecord = try records?.take(event, file: file, builder) {
       guard isRecord else { return skipForeignLine(event.line) }
       noteFirst(original)
       builder.latestOperationLine = event.line
@@ -168,8 +169,8 @@ struct EventParser {
     }
     noteFirst(original)
 
-    guard joined != nil, let fields else { return try add(event, fields) }
-    try joined?.add(event, fields, ofFile: fileEnds.count { $0 < event.line }, builder)
+    guard let file, let fields else { return try add(event, fields) }
+    try joined?.add(event, fields, ofFile: file, builder)
     builder.countCollectedItem()
   }
 

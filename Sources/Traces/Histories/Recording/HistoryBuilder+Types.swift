@@ -65,10 +65,10 @@ extension HistoryBuilder {
         event.line)
     }
     guard let function else {
+      let mapping = HistoryGap.Option("--function", "\(shown)=\(Function.guess(for: shown).name)")
       throw error(
-        "unknown operation \"\(shown)\"; "
-          + "map it to a known one, as in --function \(shown)=\(Function.guess(for: shown).name), or pass --ignore \(shown)",
-        event.line)
+        "unknown operation \"\(shown)\"; map it to a known one, as in \(mapping), or pass "
+          + "\(HistoryGap.Option("--ignore", shown))", event.line)
     }
     return function
   }

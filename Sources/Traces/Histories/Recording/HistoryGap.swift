@@ -21,7 +21,7 @@ package struct HistoryGap: Equatable, Sendable {
 
     /// The option as it is typed in a shell.
     package var description: String {
-      let isPlain = value.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.:=/@".contains($0)) }
+      let isPlain = value.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.:=/@+".contains($0)) }
       let word = isPlain ? value : "'\(value.replacing("'", with: #"'\''"#))'"
       return name + (value.hasPrefix("-") ? "=" : " ") + word
     }

@@ -29,7 +29,6 @@ struct HistoryReader {
   var allowsPieces: Bool { format == .unknown || format == .events }
   /// Whether the file may be in a format that has named fields.
   var hasFields: Bool { allowsPieces || format == .csv }
-  var isInItem: Bool { splitter.isInItem }
 
   /// Ends one of the files that together form the history.
   mutating func endFile() throws(LogError) {

@@ -254,7 +254,7 @@ extension OperationRecords {
         "When a client's operations overlap or share a timestamp, as in line \(overlap), "
           + "its later operations are treated as a new process.")
     }
-    if clientField == nil {
+    if clientField == nil, clients.count == 0 {
       builder.remarks.append("The records have no client field, so each operation is treated as a separate process.")
     }
     if !unused.isEmpty {

@@ -95,7 +95,9 @@ struct OperationRecords {
   }
 
   /// Returns false if the object is not a record, but some other output such as a log message.
-  mutating func take(_ event: EventText, _ builder: borrowing HistoryBuilder) throws(LogError) -> Bool {
+  ///
+  /// - Parameter file: If several files are joined, the position of this one. It stands for a record's missing client.
+  mutating func take(_ event: EventText, file: Int?, _ builder: borrowing HistoryBuilder) throws(LogError) -> Bool {
     var fields = RecordFields(event, &layout, isWhole: builder.workload == .object)
     guard fields.record.has(Self.recordMarkers) else { return false }
 
@@ -116,6 +118,9 @@ struct OperationRecords {
       call: call, end: end, line: event.line, client: fields.record[.process].map { clients.number(of: $0, in: event) },
       name: fields.name, outcome: status.outcome, isUnconfirmed: status.isUnconfirmed, doubtfulFlag: status.doubtfulFlag
     )
+    if record.client == nil, let file, builder.options.fields[.process] == nil {
+      record.client = clients.number(of: "\(file)")
+    }
     storeValues(of: fields, status, result: result, in: &record)
     records.append(record)
     return true

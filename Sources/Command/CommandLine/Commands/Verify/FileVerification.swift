@@ -64,15 +64,30 @@ struct FileVerification {
       paths: try given.map(readable), names: given.map { $0 == "-" ? Self.standardInput : $0 },
       configurations: try options.configurations.map(readable))
     for pattern in options.patterns {
-      guard let file = given.filter({ pattern.hasPrefix($0 + "=") }).max(by: { $0.count < $1.count }) else {
+      guard let (files, regex) = Self.files(for: pattern, among: given) else {
         log.pattern = pattern
         continue
       }
-      log.patterns[file == "-" ? Self.standardInput : file] = String(pattern.dropFirst(file.count + 1))
+      for file in files { log.patterns[file == "-" ? Self.standardInput : file] = regex }
     }
     log.spools = spools
     log.separatesFiles = options.separate
     return log
+  }
+
+  /// Splits `FILE=REGEX`. The files are that one, however its path is written, and its rotated parts.
+  private static func files(for pattern: String, among given: [String]) -> (files: [String], regex: String)? {
+    func standard(_ path: some StringProtocol) -> String { URL(filePath: String(path)).standardizedFileURL.path }
+    for sign in pattern.indices.reversed() where pattern[sign] == "=" && sign > pattern.startIndex {
+      let named = standard(pattern[..<sign])
+      guard given.map(standard).contains(named) else { continue }
+      let files = given.filter { file in
+        guard case let path = standard(file), path.hasPrefix(named) else { return false }
+        return path == named || path.dropFirst(named.count).prefixMatch(of: /[.-]\d/) != nil
+      }
+      return (files, String(pattern[sign...].dropFirst()))
+    }
+    return nil
   }
 
   // MARK: Sizes
