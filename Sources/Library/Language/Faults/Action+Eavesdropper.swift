@@ -11,6 +11,16 @@ extension Action {
     _ name: String, hearing network: WritableKeyPath<State, Network<capacity, Message>>,
     into heard: WritableKeyPath<State, ValueSet<room, Message>>, file: String = #fileID, line: Int = #line
   ) {
+    self.init(name, hearing: network, into: heard, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the message.
+  @inlinable @inline(__always)
+  public init<let capacity: Int, let room: Int, Message: ValueMessage>(
+    _ name: String, hearing network: WritableKeyPath<State, Network<capacity, Message>>,
+    into heard: WritableKeyPath<State, ValueSet<room, Message>>, file: String = #fileID, line: Int = #line,
+    when isAllowed: @escaping (borrowing State, Message) -> Bool
+  ) {
     let messages = Part(network)
     let memory = Part(heard)
     table = ActionTable(name, file, line, nil, eachMessageOf: messages) { source, buffer, first, limit in
@@ -20,6 +30,7 @@ extension Action {
           let known = memory.of(s).pointee
           return !known.isFull && !known.contains(messages.of(s).pointee.elements[k])
             && (k == 0 || !messages.of(s).pointee.elements.areSame(k &- 1, k))
+            && isAllowed(s.pointee, messages.of(s).pointee.elements[k])
         },
         effect: { s, old, k in memory.of(s).pointee.insert(messages.of(old).pointee.elements[k]) })
     }
@@ -34,6 +45,16 @@ extension Action {
     _ name: String, replaying heard: WritableKeyPath<State, ValueSet<room, Message>>,
     into network: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID, line: Int = #line
   ) {
+    self.init(name, replaying: heard, into: network, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the message.
+  @inlinable @inline(__always)
+  public init<let capacity: Int, let room: Int, Message: ValueMessage>(
+    _ name: String, replaying heard: WritableKeyPath<State, ValueSet<room, Message>>,
+    into network: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID, line: Int = #line,
+    when isAllowed: @escaping (borrowing State, Message) -> Bool
+  ) {
     let messages = Part(network)
     let memory = Part(heard)
     table = ActionTable(
@@ -41,7 +62,8 @@ extension Action {
       expand: { source, buffer, first, limit in
         InstanceLoop<State>.explore(
           source, buffer, first, limit, count: memory.of(source).pointee.count,
-          isEnabled: { s, _ in !messages.of(s).pointee.isFull },
+          isEnabled: { s, k in !messages.of(s).pointee.isFull && isAllowed(s.pointee, memory.of(s).pointee.elements[k])
+          },
           effect: { s, old, k in messages.of(s).pointee.send(memory.of(old).pointee.elements[k]) })
       },
       instanceCount: { memory.of($0).pointee.count },

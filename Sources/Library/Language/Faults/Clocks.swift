@@ -51,8 +51,19 @@ extension Action {
     _ name: String, ticking path: WritableKeyPath<State, Clocks<Kind, size, end>>, drift: Int,
     fairness: Fairness = .none, file: String = #fileID, line: Int = #line
   ) {
+    self.init(name, ticking: path, drift: drift, fairness: fairness, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the node.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int, let end: Int>(
+    _ name: String, ticking path: WritableKeyPath<State, Clocks<Kind, size, end>>, drift: Int,
+    fairness: Fairness = .none, file: String = #fileID, line: Int = #line,
+    when isAllowed: @escaping (borrowing State, ID<Kind, size>) -> Bool
+  ) {
     self.init(
       name, for: ID<Kind, size>.self, on: Part(path), fairness: fairness, fault: nil, file: file, line: line,
+      allowedBy: isAllowed,
       when: { clocks, node in clocks[node] < end && clocks[node] + 1 - clocks.times.min <= drift },
       then: { clocks, node in clocks[node] += 1 })
     self = tick()
@@ -64,8 +75,18 @@ extension Action {
     _ name: String, drifting path: WritableKeyPath<State, Clocks<Kind, size, end>>, file: String = #fileID,
     line: Int = #line
   ) {
+    self.init(name, drifting: path, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the node.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int, let end: Int>(
+    _ name: String, drifting path: WritableKeyPath<State, Clocks<Kind, size, end>>, file: String = #fileID,
+    line: Int = #line, when isAllowed: @escaping (borrowing State, ID<Kind, size>) -> Bool
+  ) {
     self.init(
       name, for: ID<Kind, size>.self, on: Part(path), fairness: .none, fault: .drift, file: file, line: line,
+      allowedBy: isAllowed,
       when: { clocks, node in clocks[node] < end }, then: { clocks, node in clocks[node] += 1 })
   }
 
@@ -75,8 +96,18 @@ extension Action {
     _ name: String, settingBack path: WritableKeyPath<State, Clocks<Kind, size, end>>, file: String = #fileID,
     line: Int = #line
   ) {
+    self.init(name, settingBack: path, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the node.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int, let end: Int>(
+    _ name: String, settingBack path: WritableKeyPath<State, Clocks<Kind, size, end>>, file: String = #fileID,
+    line: Int = #line, when isAllowed: @escaping (borrowing State, ID<Kind, size>) -> Bool
+  ) {
     self.init(
       name, for: ID<Kind, size>.self, on: Part(path), fairness: .none, fault: .clockJump, file: file, line: line,
+      allowedBy: isAllowed,
       when: { clocks, node in clocks[node] > 0 }, then: { clocks, node in clocks[node] -= 1 })
   }
 }

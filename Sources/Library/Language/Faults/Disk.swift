@@ -47,8 +47,18 @@ extension Action {
     _ name: String, losingWrites path: WritableKeyPath<State, Map<ID<Kind, size>, size, Disk<Content>>>,
     file: String = #fileID, line: Int = #line
   ) {
+    self.init(name, losingWrites: path, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the node.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int, Content: Equatable>(
+    _ name: String, losingWrites path: WritableKeyPath<State, Map<ID<Kind, size>, size, Disk<Content>>>,
+    file: String = #fileID, line: Int = #line, when isAllowed: @escaping (borrowing State, ID<Kind, size>) -> Bool
+  ) {
     self.init(
       name, for: ID<Kind, size>.self, on: Part(path), fairness: .none, fault: .lostWrite, file: file, line: line,
+      allowedBy: isAllowed,
       when: { disks, node in !UnusedBytes.haveSameContent(disks[node].content, disks[node].synced) },
       then: { disks, node in disks[node].loseWrites() })
   }
@@ -60,8 +70,18 @@ extension Action {
     _ name: String, tearing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Disk<Log<capacity, Entry>>>>,
     file: String = #fileID, line: Int = #line
   ) {
+    self.init(name, tearing: path, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the node.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int, let capacity: Int, Entry>(
+    _ name: String, tearing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Disk<Log<capacity, Entry>>>>,
+    file: String = #fileID, line: Int = #line, when isAllowed: @escaping (borrowing State, ID<Kind, size>) -> Bool
+  ) {
     self.init(
       name, for: ID<Kind, size>.self, on: Part(path), fairness: .none, fault: .tornWrite, file: file, line: line,
+      allowedBy: isAllowed,
       when: { disks, node in disks[node].content.count > disks[node].synced.count },
       then: { disks, node in
         var disk = disks[node]

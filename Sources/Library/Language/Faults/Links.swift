@@ -55,9 +55,19 @@ extension Action {
   public init<Kind, let size: Int>(
     _ name: String, splitting path: WritableKeyPath<State, Links<Kind, size>>, file: String = #fileID, line: Int = #line
   ) {
+    self.init(name, splitting: path, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the smaller side.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int>(
+    _ name: String, splitting path: WritableKeyPath<State, Links<Kind, size>>, file: String = #fileID,
+    line: Int = #line, when isAllowed: @escaping (borrowing State, ID<Kind, size>.Set) -> Bool
+  ) {
     // The parameter is the smaller side of the partition.
     self.init(
       name, for: ID<Kind, size>.Set.self, on: Part(path), fairness: .none, fault: .partition, file: file, line: line,
+      allowedBy: isAllowed,
       when: { links, side in links.areWhole && !side.isEmpty && side.count * 2 <= size },
       then: { links, side in links.split(side) })
   }
@@ -66,6 +76,15 @@ extension Action {
   @inlinable @inline(__always)
   public init<Kind, let size: Int>(
     _ name: String, cutting path: WritableKeyPath<State, Links<Kind, size>>, file: String = #fileID, line: Int = #line
+  ) {
+    self.init(name, cutting: path, file: file, line: line, when: { _, _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state, the sender and the receiver.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int>(
+    _ name: String, cutting path: WritableKeyPath<State, Links<Kind, size>>, file: String = #fileID, line: Int = #line,
+    when isAllowed: @escaping (borrowing State, ID<Kind, size>, ID<Kind, size>) -> Bool
   ) {
     let part = Part(path)
     typealias Node = ID<Kind, size>
@@ -76,7 +95,7 @@ extension Action {
         isEnabled: { s, k in
           let from = Node(uncheckedOrdinal: k % size)
           let to = Node(uncheckedOrdinal: k / size)
-          return from != to && part.of(s).pointee.connects(from, to)
+          return from != to && part.of(s).pointee.connects(from, to) && isAllowed(s.pointee, from, to)
         },
         effect: { s, _, k in
           part.of(s).pointee.cut(Node(uncheckedOrdinal: k % size), Node(uncheckedOrdinal: k / size))
@@ -90,10 +109,20 @@ extension Action {
     _ name: String, healing path: WritableKeyPath<State, Links<Kind, size>>, fairness: Fairness = .none,
     file: String = #fileID, line: Int = #line
   ) {
+    self.init(name, healing: path, fairness: fairness, file: file, line: line, when: { _ in true })
+  }
+
+  /// The same action with a guard, which gets the state.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int>(
+    _ name: String, healing path: WritableKeyPath<State, Links<Kind, size>>, fairness: Fairness = .none,
+    file: String = #fileID, line: Int = #line, when isAllowed: @escaping (borrowing State) -> Bool
+  ) {
     let part = Part(path)
     table = ActionTable(name, file, line, fairness, nil, .finite()) { source, buffer, first, limit in
       InstanceLoop<State>.explore(
-        source, buffer, first, limit, count: 1, isEnabled: { s, _ in !part.of(s).pointee.areWhole },
+        source, buffer, first, limit, count: 1,
+        isEnabled: { s, _ in !part.of(s).pointee.areWhole && isAllowed(s.pointee) },
         effect: { s, _, _ in part.of(s).pointee.heal() })
     }
   }

@@ -31,8 +31,18 @@ extension Action {
     _ name: String, crashing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Memory>>, file: String = #fileID,
     line: Int = #line
   ) {
+    self.init(name, crashing: path, file: file, line: line, when: { _, _ in true })
+  }
+
+  /// The same action with a guard, which gets the state and the node.
+  @inlinable @inline(__always)
+  public init<Kind, let size: Int, Memory: ValueVolatile>(
+    _ name: String, crashing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Memory>>, file: String = #fileID,
+    line: Int = #line, when isAllowed: @escaping (borrowing State, ID<Kind, size>) -> Bool
+  ) {
     self.init(
       name, for: ID<Kind, size>.self, on: Part(path), fairness: .none, fault: .crash, file: file, line: line,
+      allowedBy: isAllowed,
       when: { _, _ in true }, then: { memory, node in memory[node] = Memory() })
   }
 }

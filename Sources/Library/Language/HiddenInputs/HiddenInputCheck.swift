@@ -43,6 +43,8 @@ final class HiddenInputCheck {
     }
   }
 
+  /// The time for each test after a log has been verified, which often takes less than a second itself.
+  private static var timeAfterLog: Duration { .seconds(2) }
   /// The number of steps from which on only a sample of the reachable states is tested.
   static var stepLimit: Int { 1 << 14 }
 
@@ -92,7 +94,9 @@ final class HiddenInputCheck {
 
     let followers = scope.isReachable && ProgramTraits.hashSeedCount > 0 ? 1 : 0
     for (index, test) in tests.enumerated() where found.fault == nil {
-      budget.run(test.work, fraction: 1 / Double(tests.count + followers - index)) { limit in
+      budget.run(
+        test.work, atMost: taken == nil ? nil : Self.timeAfterLog, fraction: 1 / Double(tests.count + followers - index)
+      ) { limit in
         currentLimit = limit
         do throws(Difference) { try run(test) } catch {
           // An evaluation that was cut short by the limit looks like a difference.
