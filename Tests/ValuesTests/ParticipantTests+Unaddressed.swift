@@ -261,6 +261,36 @@ extension ParticipantTests {
         ])
   }
 
+  struct Clearing: Specification {
+    var name = ""
+    var readsThem = false
+    enum Message: NetworkMessage { case ack(to: Int) }
+    struct State: Variables {
+      var acked = [false, false]
+      var isCleared = false
+      var network = UnboundedNetwork<Message>(.unordered)
+    }
+    var actions: Actions<State> {
+      Action("Send", for: 0..<2) { s, n in
+        s.network.isEmpty
+      } then: { s, n in
+        s.network.send(.ack(to: n))
+      }
+      On("Hear", \.network, Message.ack) { s, n in s.acked[n] = true }
+      Action(name) { s in
+        if readsThem { for case .ack(let n) in s.network { s.acked[n] = true } }
+        s.isCleared = true
+        s.network.removeAll()
+      }
+    }
+  }
+
+  @Test(arguments: ["Recovery", "Restart", "Drop"], [false, true])
+  func whatAStepDoesDecidesWhetherItDrops(name: String, readsThem: Bool) throws {
+    let last = try #require(try trace(Clearing(name: name, readsThem: readsThem), ["Send(1)", name]).interactions.last)
+    #expect(last.received.count == (readsThem ? 1 : 0) && last.dropped.count == (readsThem ? 0 : 1))
+  }
+
   struct Fetching: Specification {
     struct Broker { var length = 0 }
     struct Zookeeper { var epoch = 0 }

@@ -59,6 +59,7 @@ import Testing
     #expect(
       outcome.stableOutput.hasSuffix(
         lasso + """
+              because phase[0] = waiting forever
               this behaviour would be excluded by strong fairness of each Grant, here Grant(0)
               caution: fairness that the real system does not guarantee can hide a real bug
               replay: distcheck lock.swift --model overtaken --replay TOKEN
@@ -66,8 +67,10 @@ import Testing
           """))
     let replayed = try await Library.run(.lock, "--replay", try #require(outcome.token))
     #expect(replayed.code == 0)
-    #expect(replayed.output == "lock.swift\n  overtaken\n" + lasso + "    violates \"served\"\n")
+    #expect(replayed.output == "lock.swift\n  overtaken\n" + lasso + Self.ending)
   }
+
+  private static let ending = "    violates \"served\"\n    because phase[0] = waiting forever\n"
 
   @Test func stopping() async throws {
     let outcome = try await Library.run(.lock, "--model", "idle")
@@ -77,6 +80,7 @@ import Testing
               2. Ask(0)
                    phase[0]: thinking → waiting
               stops here forever
+            because phase[0] = waiting forever
             this behaviour would be excluded by any of
               weak fairness of Ask
               weak fairness of Grant
@@ -86,9 +90,7 @@ import Testing
         """))
     let replayed = try await Library.run(.lock, "--replay", try #require(outcome.token))
     #expect(replayed.output.hasPrefix("lock.swift\n  idle\n"))
-    #expect(
-      replayed.output.hasSuffix("      stops here forever\n    violates \"served\"\n    violates \"free\"\n") == false)
-    #expect(replayed.output.hasSuffix("      stops here forever\n    violates \"served\"\n"))
+    #expect(replayed.output.hasSuffix("      stops here forever\n" + Self.ending))
   }
 
   @Test func json() async throws {

@@ -24,6 +24,9 @@ extension Trace {
 
   private func reasons(against name: String, of system: TransitionSystem, _ states: [[UInt64]]) -> [String] {
     let property = system.properties.first { $0.name == name }
+    if case .temporal(let temporal)? = property?.predicate, let loop {
+      return reasons(against: temporal, named: name, Lasso(states, loop: loop), system)
+    }
     guard loop == nil, property?.refinement == nil, let last = states.last else { return [] }
     switch property?.writtenPredicate ?? property?.predicate {
     case .always(let holds):
@@ -71,9 +74,9 @@ extension Trace {
   }
 
   /// The maximum number of state parts in a reason. A reason with more is too long to help, and is left out.
-  private static let maxParts = 6
+  static let maxParts = 6
 
-  private func because(_ texts: [String], isOver: Bool) -> [String] {
+  func because(_ texts: [String], isOver: Bool) -> [String] {
     texts.isEmpty || isOver || texts.count > Self.maxParts ? [] : ["because \(texts.joined(separator: " and "))"]
   }
 }

@@ -106,12 +106,12 @@ struct NameWords {
   static let receivers: Set<String> = list("dest destination dst receiver recipient to")
   static let clocks: Set<String> = list("clock now tick time")
 
-  static let losses: Set<String> = list("drop dropped lose loss lost")
+  private static let resets: Set<String> = list(
+    """
+    break close crash cut discard disconnect drop dropped fail failover kill lose loss lost partition reboot reconnect
+    reset restart timeout
+    """)
   static let duplications: Set<String> = list("dup duplicate duplicated duplication")
-  /// Words for a step that discards messages without reading them.
-  static let resets: Set<String> = losses.union(
-    list("break close crash cut discard disconnect fail failover kill partition reboot reconnect reset restart timeout")
-  )
 
   private static let verbs: Set<String> = list(
     """

@@ -126,18 +126,28 @@ struct SeenStep {
     }
   }
 
-  /// Forgets the elements of all other collections, and decides which messages are lost, duplicated or discarded.
+  /// Forgets the elements of all other collections.
   mutating func keep(channels: [String]) {
     sent.removeAll { !channels.contains($0.channel) }
     received.removeAll { !channels.contains($0.channel) }
     writes.removeAll { channels.covers($0.field) }
     if let message = chosen, !channels.contains(message.channel) { chosen = nil }
-    guard let first = received.first else { return }
+  }
 
-    let name = NameWords(action.name)
-    // A step that imitates a fault may count how often it has happened.
-    let onlyCounts = writes.allSatisfy { $0.collection == nil && $0.field == $0.root } && writes.count < 2
-    if step.fault == .loss || step.fault == .overflow || name.mentions(NameWords.losses) && sent.isEmpty && onlyCounts {
+  /// A step that imitates a fault may count how often it has happened.
+  private var onlyCounts: Bool { writes.allSatisfy { $0.collection == nil && $0.field == $0.root } && writes.count < 2 }
+  /// Whether the step does nothing with the messages that it removes.
+  var isIdle: Bool { action.takesMessage == nil && sent.isEmpty && onlyCounts }
+  var removed: [SeenMessage] { received.filter { !$0.stays } }
+
+  /// Decides which messages are lost, duplicated or discarded.
+  ///
+  /// - Parameters:
+  ///   - onlyLoses: Whether the action never does anything with a message, unlike another action.
+  ///   - ignoresMessages: Whether the step would do the same without the messages that it removes.
+  mutating func decideFate(onlyLoses: Bool, ignoresMessages: @autoclosure () -> Bool) {
+    guard let first = received.first else { return }
+    if step.fault == .loss || step.fault == .overflow || onlyLoses && removed.count == 1 {
       fate = .lost
     } else if first.stays, sent.count == 1, sent[0].isCopy(of: first), onlyCounts {
       fate = .duplicated
@@ -145,8 +155,8 @@ struct SeenStep {
     } else if chosen != nil {
       dropped = Array(received.dropFirst())
       received = [first]
-    } else if step.fault != nil || name.mentions(NameWords.resets) {
-      dropped = received.filter { !$0.stays }
+    } else if step.fault != nil || !removed.isEmpty && ignoresMessages() {
+      dropped = removed
       received.removeAll { !$0.stays }
     }
   }

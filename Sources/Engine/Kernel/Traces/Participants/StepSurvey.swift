@@ -56,6 +56,7 @@ final class StepSurvey {
 
       channels = collections.channels(usedBy: steps)
       for index in steps.indices { steps[index].keep(channels: channels) }
+      decideFates()
       findOrigins()
       if !channels.isEmpty && !hasEndlessStep { findReads() }
     } isReported: { _ in
@@ -162,7 +163,36 @@ final class StepSurvey {
     }
   }
 
+  private func decideFates() {
+    let byAction = Dictionary(grouping: steps, by: \.action.name)
+    let handled = Set(steps.filter { !$0.isIdle }.flatMap { $0.received.map(\.channel) })
+    for (index, step) in steps.enumerated() {
+      let own = byAction[step.action.name] ?? []
+      // An action that receives a message takes exactly one in every step.
+      let takesOne = own.allSatisfy { $0.removed.count == 1 }
+      let onlyLoses = takesOne && own.allSatisfy(\.isIdle) && step.received.allSatisfy { handled.contains($0.channel) }
+      var decided = step
+      decided.decideFate(onlyLoses: onlyLoses, ignoresMessages: ignoresRemovedMessages(at: index) ?? !takesOne)
+      steps[index] = decided
+    }
+  }
+
   // MARK: Experiments
+
+  /// Whether a step has the same result without the messages that it removes. Nil if they are not in top-level fields.
+  private func ignoresRemovedMessages(at index: Int) -> Bool? {
+    guard let (state, choice) = sources[index], !hasEndlessStep else { return nil }
+    var without = state
+    for message in steps[index].removed {
+      guard let root = collections.roots.first(where: { $0.name == message.channel }), message.indices.isEmpty,
+        root.layout.hasElements
+      else { return nil }
+      let bytes = root.bytes(in: without)
+      guard let position = root.layout.value(at: bytes).elements.firstIndex(of: message.value) else { continue }
+      without = root.replacing(in: without, with: root.layout.removing(position, from: bytes))
+    }
+    return successor(of: without, choice) == successor(of: state, choice)
+  }
 
   /// Finds the fields that steps read, by giving each field the values that it has in other states.
   private func findReads() {
