@@ -56,8 +56,17 @@ extension FileResults {
     return limits.map {
       "In \(names($0.models)), properties \($0.text)\($0.text == Report.constraintLimit ? beyond : "")."
     }
-      + (isOfSafetyOnly ? ["Only safety was checked: temporal properties and quantities were left out."] : [])
+      + (isOfSafetyOnly ? [Self.safetyLimit] : [])
   }
+
+  /// The limits other than the state constraint.
+  var rareLimits: [String] {
+    collect { $0.hasClaimThatHolds ? $0.limits.filter { $0 != Report.constraintLimit } : [] }.map {
+      "In \(names($0.models)), properties \($0.text)."
+    } + (isOfSafetyOnly ? [Self.safetyLimit] : [])
+  }
+
+  private static let safetyLimit: String = "Only safety was checked: temporal properties and quantities were left out."
 
   var isOfSafetyOnly: Bool { models.contains { $0.report?.verdict == .holds && $0.report?.isOfSafetyOnly ?? false } }
 
@@ -71,13 +80,20 @@ extension FileResults {
   /// Sentences that name the models that override fairness or assume symmetry, for a summary that does not list each
   /// model.
   var assumptions: [String] {
-    let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
     let isSampled = holding.contains { models[$0].report!.facts.isSymmetrySampled }
-    return sentence("Different fairness is assumed", fair.filter { models[$0].hasOtherFairness })
+    return sentence("Different fairness is assumed", withOtherFairness)
       + sentence(
         isSampled ? "Symmetry was tested on a sample, and is assumed" : "Symmetry is assumed",
         holding.filter { models[$0].report!.reductions.contains("symmetry") })
   }
+
+  private var withOtherFairness: [Int] {
+    Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted().filter {
+      models[$0].hasOtherFairness
+    }
+  }
+
+  var assumesOtherFairness: Bool { !withOtherFairness.isEmpty }
 
   var ignoredDeadlocks: [String] {
     sentence("Deadlocks were not looked for", holding.filter { models[$0].mayStop || withAnyMessages.contains($0) })

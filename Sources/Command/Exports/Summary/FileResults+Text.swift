@@ -4,6 +4,8 @@ import DistCheckReporting
 extension FileResults {
   /// If a file has more models than this, only those that need attention or have quantities are listed.
   private static let maxListedModels: Int = 5
+  /// If the bounds and caveats of such a file take more lines than this, they are summarised.
+  private static let maxScopeLines: Int = 4
 
   /// - Parameter counts: The numbers of skipped models, or nil if a later line will show them.
   func text(_ style: Style, columns: Int, counts: Ledger.Counts?) -> [String] {
@@ -26,9 +28,14 @@ extension FileResults {
 
     var remarks = paragraph(anyMessages) + bounds.flatMap { paragraph([$0.text]) }
     remarks += paragraph(star + limits + (isShortened ? budgets + assumptions : []) + ignoredDeadlocks, style.yellow)
-    remarks += paragraph(hiddenDeadlocks, style.yellow) + sharedLinks.flatMap { paragraph([$0], style.yellow) }
-    remarks += paragraph(
+    var closing = paragraph(
       (bounds.isEmpty ? [] : ["Nothing \(anyMessages.isEmpty ? "" : "else ")is known beyond these bounds."]) + options)
+    if isShortened, !holding.isEmpty, remarks.count + closing.count > Self.maxScopeLines {
+      remarks = paragraph(star + scope + (counts.map(Self.skippedModels) ?? []))
+      closing = []
+    }
+    remarks +=
+      paragraph(hiddenDeadlocks, style.yellow) + sharedLinks.flatMap { paragraph([$0], style.yellow) } + closing
     remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
     remarks += (links + omissions + specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(
       style.dim)

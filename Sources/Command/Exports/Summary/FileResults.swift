@@ -72,7 +72,7 @@ package struct FileResults {
       return constants.map(\.setting) + [faults == "without faults" ? "no faults" : String(faults)]
     }
 
-    fileprivate func isSize(_ constant: JSON.Member) -> Bool {
+    func isSize(_ constant: JSON.Member) -> Bool {
       defaults?.allSatisfy { $0.key != constant.key } ?? false
     }
 
