@@ -66,11 +66,14 @@ import Testing
   private func suggested(_ system: TransitionSystem, _ change: (inout Checker) -> Void = { _ in }) -> [String] {
     var checker = Checker(system)
     change(&checker)
-    return checker.suggestions.map { $0.options.joined(separator: " ") }
+    return checker.suggestions { checker.system }.map { $0.options.joined(separator: " ") }
   }
 
   @Test func reductionsMustSuitTheModel() throws {
-    #expect(suggested(try mail()) == ["--any-messages", "--reduce"])
+    #expect(suggested(try mail { Always("prepared") { s in s.preparation <= 130 } }) == ["--any-messages", "--reduce"])
+    // A search with any number of messages would have nothing to check, or could not check it.
+    #expect(suggested(try mail()) == ["--reduce"])
+    #expect(suggested(try mail { Always("few") { s in s.network.allSatisfy { _ in true } } }) == ["--reduce"])
     #expect(suggested(try chain(to: 3).lowered()).isEmpty)
   }
 
@@ -83,7 +86,10 @@ import Testing
   }
 
   @Test func temporalPropertiesAreGivenUpOpenly() throws {
-    let system = try mail { EventuallyAlways("prepared") { s in s.preparation == 130 } }
+    let system = try mail {
+      EventuallyAlways("prepared") { s in s.preparation == 130 }
+      Always("bounded") { s in s.preparation <= 130 }
+    }
     #expect(suggested(system) == ["--any-messages --safety", "--reduce --safety"])
     #expect(suggested(system) { $0.options.checksLiveness = false } == ["--any-messages", "--reduce"])
   }

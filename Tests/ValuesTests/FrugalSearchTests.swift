@@ -78,7 +78,7 @@ import Testing
 
   /// Three hidden steps must come before the last line, and only one may come before each line.
   struct Chain: Specification {
-    struct State { var steps: [String] = [] }
+    struct State { var steps: [String] = [], counted = 0 }
 
     var initial: Initial<State> { State() }
     var actions: Actions<State> {
@@ -88,6 +88,11 @@ import Testing
         s.steps.append("done")
       }
       Action("Idle") { _ in }
+      Action("Count") { s in s.counted = s.steps.count }
+      Action("Report") { s in
+        s.counted == 3
+      } then: { _ in
+      }
       Action("Finish") { s in
         s.steps.count == 3
       } then: { s in
@@ -114,6 +119,9 @@ import Testing
     verify.thresholds.frugalConfirmation = 0
     let finish = ["time=9 step=Finish"]
     #expect(try verify(["time=1 step=Idle", "time=2 step=Idle"], finish, by: ChainLog()).verdict == .accepted)
+    // Here every line fits without hidden steps, until a much later one shows that they were taken.
+    let counting = ["Idle", "Idle", "Count", "Idle", "Idle"].enumerated().map { "time=\($0) step=\($1)" }
+    #expect(try verify(counting, ["time=9 step=Report"], by: ChainLog()).verdict == .accepted)
     #expect(try verify(["time=1 step=Idle"], finish, by: ChainLog()).verdict == .rejected)
   }
 }

@@ -107,7 +107,7 @@ package enum Main {
       return nil
     } catch {
       let refusal = refusal(for: error)
-      Terminal.complain(refusal.message)
+      Terminal.complain(refusal.message, details: refusal.details)
       return ExitCode(refusal.status)
     }
   }

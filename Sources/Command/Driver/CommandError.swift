@@ -7,6 +7,8 @@ package struct CommandError: Error {
   package var message: String
   /// The message without the model's name, so that it is the same for all models that fail for the same reason.
   package var reason: String
+  /// Lines that follow the message.
+  package var details: [String] = []
   package var isAboutCheckpoint = false
   /// The compiler's errors, if a file does not compile. They have been printed already, and are kept for the reports.
   package var compileErrors: [CompileError] = []

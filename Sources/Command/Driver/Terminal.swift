@@ -37,6 +37,11 @@ package enum Terminal {
     inform(message)
   }
 
+  package static func complain(_ message: String, details: [String]) {
+    complain(message)
+    _ = ProgressLine.hidden { writeAll(harmless(details.map { "  \($0.visible())\n" }.joined()), to: 2) }
+  }
+
   /// Like `complain`, for a message that is not an error.
   package static func inform(_ message: String) {
     _ = ProgressLine.hidden { writeAll(harmless("distcheck: \(message.visible())\n"), to: 2) }

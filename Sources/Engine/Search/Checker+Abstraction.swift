@@ -131,12 +131,28 @@ extension Checker {
     return SideBudget.current.run(work, atMost: time) { SizeSurvey(searched, limit: limit, until: $0).analysis }
   }
 
-  package var suggestions: [Suggestion] {
+  /// - Parameter unused: Makes a copy of the system that no search is using.
+  package func suggestions(tryingOn unused: () -> TransitionSystem?) -> [Suggestion] {
     var safetyChecker = self
     safetyChecker.options.checksLiveness = false
-    return ReductionAdvisor(
-      system, requestedFeatures: requestedFeatures, safetyFeatures: safetyChecker.requestedFeatures
-    )
-    .suggestions(allowsAnyMessages: system.obstacleToAnyMessages == nil)
+    let advisor = ReductionAdvisor(
+      system, requestedFeatures: requestedFeatures, safetyFeatures: safetyChecker.requestedFeatures)
+    return advisor.suggestions { system.obstacleToAnyMessages == nil && unused().map(Self.takesAnyMessages) == true }
+  }
+
+  /// Whether a short search with any number of messages checks every guarantee, and has no reason to refuse an action.
+  private static func takesAnyMessages(_ system: TransitionSystem) -> Bool {
+    var checker = Checker(system, bounds: Bounds(maxStates: 20_000, timeout: .seconds(1)))
+    checker.system.findHiddenInputs = nil
+    checker.options.threads = 1
+    checker.options.checksLiveness = false
+    checker.options.anyMessages = true
+    let result = holdingTrapMessages(checker.check) { _ in false }
+
+    let guarantees = system.properties.filter { [.always, .step].contains($0.kind) }
+    let givesUp = guarantees.contains { property in result.remarks.contains { $0.location == property.location } }
+    // An action that has not run yet may still read the network.
+    let hasTriedAll = result.isComplete || result.actions.allSatisfy { $0.isOptional || $0.coverage.taken > 0 }
+    return result.fault == nil && !guarantees.isEmpty && !givesUp && hasTriedAll
   }
 }

@@ -15,8 +15,8 @@ package struct ReductionAdvisor {
     self.safetyFeatures = safetyFeatures
   }
 
-  /// - Parameter allowsAnyMessages: Whether the state's types permit a search with any number of messages.
-  package func suggestions(allowsAnyMessages: Bool) -> [Suggestion] {
+  /// - Parameter allowsAnyMessages: Tries a search with any number of messages.
+  package func suggestions(allowsAnyMessages: () -> Bool) -> [Suggestion] {
     let hasRoles = system.layout.has { if case .line = $0 { true } else { $0 == .service } }
     let receives = system.actions.contains { $0.networkOffset != nil }
     var found: [Suggestion?] = []
@@ -24,13 +24,15 @@ package struct ReductionAdvisor {
     if system.interchangeable.contains(where: { $0.count > 1 }) && system.flawOfSymmetry() == nil {
       found.append(suggest([.symmetry], "merge states that differ only in interchangeable identities"))
     }
-    if receives && allowsAnyMessages {
-      let effect = "check invariants for any number of messages, unless the actions inspect the network"
-      found.append(suggest([.anyMessages], effect))
+    if receives, let suggestion = suggest([.anyMessages], "check invariants for any number of messages"),
+      allowsAnyMessages()
+    {
+      found.append(suggestion)
     }
     let isReduced =
       requestedFeatures.circumstances.contains(.reductionRequested) || requestedFeatures.wanted.contains(.mergedCalls)
-    if (receives || hasRoles) && !isReduced {
+    // The analysis cannot translate a computed `each:`.
+    if (receives || hasRoles) && !isReduced && !system.actions.contains(where: \.listsChoices) {
       found.append(suggest(SearchFeature.reductions, "explore independent steps in only one order"))
     }
     return found.compactMap(\.self)

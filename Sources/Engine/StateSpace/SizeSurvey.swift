@@ -10,6 +10,8 @@ package final class SizeSurvey {
     var layout: Layout
     var offsets: [Int]
     var isOfStore: Bool = false
+    /// For a field of the structs inside a collection: the collection, and the field within it.
+    var inner: InnerField?
     var mask: [UInt64] = []
   }
 
@@ -58,7 +60,12 @@ package final class SizeSurvey {
       collect(value, named: name, at: offsets.flatMap { offset in keys.indices.map { offset + $0 * value.stride } })
     case .hidden(_, let shown) where layout.pooled == nil:
       collect(shown.layout, named: name, at: offsets.map { $0 + shown.offset })
-    default: if layout.size > 0 { fields.append(Field(name: name, layout: layout, offsets: offsets)) }
+    default:
+      guard layout.size > 0 else { return }
+      fields.append(Field(name: name, layout: layout, offsets: offsets))
+      fields += InnerField.all(in: layout).map {
+        Field(name: "\(name).\($0.path)", layout: layout, offsets: offsets, inner: $0)
+      }
     }
   }
 
@@ -95,8 +102,11 @@ package final class SizeSurvey {
   /// false.
   private func hash(_ state: UnsafePointer<UInt64>, _ field: Field, isInside: Bool) -> UInt64 {
     var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
-    for word in 0..<states.words { hash = mix(hash, state[word] & (isInside ? field.mask[word] : ~field.mask[word])) }
-    return hash
+    for word in 0..<states.words where !isInside || field.inner == nil {
+      hash = mix(hash, state[word] & (isInside ? field.mask[word] : ~field.mask[word]))
+    }
+    guard let inner = field.inner else { return hash }
+    return field.offsets.reduce(hash) { mix($0, inner.digest(at: UnsafeRawPointer(state) + $1, isInside: isInside)) }
   }
 
   // MARK: Findings
@@ -180,9 +190,9 @@ package final class SizeSurvey {
 
   private func advice(on summary: SizeAnalysis.Field, _ field: Field, _ pairs: [(Int, Int)]) -> [String] {
     var advice: [String] = []
-    if summary.isGrowing {
+    if summary.isGrowing && summary.factor >= 2 {
       let counter = if case .list = field.layout.kind { "" } else { ", or make it a Counter if only its order matters" }
-      advice.append("\(field.name) is still growing: if nothing bounds it, add a guard or a state constraint\(counter)")
+      advice.append("\(field.name) takes many values: bound it more tightly\(counter)")
     }
     if summary.factor >= 2 && canBecomeGhost(field) && behaveAlike(pairs, ignoring: field) {
       advice.append("\(field.name) seems only to record history: if so, mark it with @Ghost")
@@ -193,18 +203,27 @@ package final class SizeSurvey {
   /// Whether the field is neither a ghost field already nor part of one of the library's types.
   private func canBecomeGhost(_ field: Field) -> Bool {
     let owned = system.layout.sites { if case .line = $0 { true } else { $0 == .ghost || $0 == .service } }
-    return !field.isOfStore && !owned.map(\.field).covers(field.name)
+    return !field.isOfStore && field.inner == nil && !owned.map(\.field).covers(field.name)
   }
 
-  /// Whether states that differ only in this field also have the same successors, ignoring the field. Tests a sample.
+  /// Whether states that differ only in this field also have the same successors, ignoring the field. Tests a sample,
+  /// and as many states that get the field from any other state, because a rare guard may read it.
   private func behaveAlike(_ pairs: [(Int, Int)], ignoring field: Field) -> Bool {
-    func successors(_ index: Int) -> Set<UInt64> {
-      let steps = scan.steps(from: states.state(index))
-      return Set(steps.map { mix(hash($0.target, field, isInside: false), UInt64($0.choice.action)) })
+    func successors(_ state: [UInt64]) -> Set<UInt64> {
+      Set(scan.steps(from: state).map { mix(hash($0.target, field, isInside: false), UInt64($0.choice.action)) })
     }
     var random = RandomSource(seed: 0, walk: 0)
     let sample = pairs.count <= 200 ? pairs : (0..<200).map { _ in pairs[random.below(pairs.count)] }
-    return unlessFailing { sample.allSatisfy { successors($0) == successors($1) } } ?? false
+    let mixtures = (0..<200).map { _ in
+      let (own, other) = (states.state(random.below(states.count)), states.state(random.below(states.count)))
+      return (own, own.indices.map { own[$0] & ~field.mask[$0] | other[$0] & field.mask[$0] })
+    }
+    let isAlike = unlessFailing { [self] in
+      sample.allSatisfy { successors(states.state($0)) == successors(states.state($1)) }
+    }
+    // An unreachable state may overflow a history that no step reads.
+    return isAlike == true
+      && mixtures.allSatisfy { own, mixed in unlessFailing { successors(own) == successors(mixed) } ?? true }
   }
 
   private var symmetryAdvice: [String] {

@@ -248,6 +248,8 @@ public enum Event: ReflectedCodable, Sendable {
     public var fault: String?
     /// Code addresses, from which the line can be found.
     public var frames: [UInt64]
+    /// Lines that follow the message, such as the declarations that have to change.
+    package var details: [String]?
     /// Whether a checkpoint could not be resumed.
     package var isAboutCheckpoint: Bool?
     /// Set if the command should ask again in another way, instead of showing the failure.

@@ -105,6 +105,9 @@ public struct Request: ReflectedCodable, Sendable {
     package var onlySamples: Bool = false
     /// The time limit of that short search.
     package var searchSeconds: Int = 2
+    package var hasUnboundedNetworks: Bool = false
+    /// The capacity that those networks have only by default, if the proof would depend on it.
+    package var unchosenCapacity: Int?
     public var timeoutMilliseconds: Int?
 
     public init(code: String) { self.code = code }

@@ -50,6 +50,11 @@ final class Proof {
 
     options.progress("translating")
     var translation = TranslatedSystem(system, program, isStopped: isStopped)
+    let actionGaps = translation.gaps.filter { if case .action = $0.part { true } else { false } }
+    let claimGaps = translation.gaps.filter {
+      if case .property(let index) = $0.part { system.properties[index].isInductionClaim } else { false }
+    }
+    options.onGaps((actionGaps + claimGaps).map(\.gap), !actionGaps.isEmpty || isStopped())
     options.progress("comparing the formulas with the compiled code")
     do {
       let parts = try options.generality?.onlySuggests == true ? [] : translation.validate(isStopped: isStopped)

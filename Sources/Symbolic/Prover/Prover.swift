@@ -23,6 +23,9 @@ public struct Prover {
     package var sizes: [String: Int] = [:]
     package var specification = ""
     package var progress: (String) -> Void = { _ in }
+    /// Gets the actions and claims that cannot be translated, before the first query. That is fatal for
+    /// an action, or if the proof has been stopped.
+    package var onGaps: ([TranslatedSystem.Gap], _ isFatal: Bool) -> Void = { _, _ in }
 
     public init() {}
   }

@@ -135,10 +135,12 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     -> Status
   {
     let chosen = try await choice.compile(
-      for: "prove", prefersHolding: true, kind: .optimized, isForProofs: true, excludesOverflow: true
+      for: "prove", prefersHolding: true, kind: .optimized, isForProofs: true
     )
     .chosen
     var proving = Request.Proving(code: try await chosen.code())
+    proving.hasUnboundedNetworks = UnboundedNetworks.occur(in: chosen.runner.file)
+    proving.unchosenCapacity = try chosen.runner.unchosenNetworkCapacity(in: chosen.values)
     proving.property = property
     proving.bound = bound
     proving.comparedStates = comparedStates
@@ -149,6 +151,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
 
     let events = try await chosen.ask(.prove(chosen.subject, proving), deadline: timeout.limit?.deadline) { event in
       guard case .searched(let progress) = event, let activity = progress.activity else { return "" }
+      if let warning = progress.warning { Terminal.inform(warning) }
       return "  \(chosen.model.name): \(activity), \(Int(progress.seconds)) s"
     }
 

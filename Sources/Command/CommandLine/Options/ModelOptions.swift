@@ -77,7 +77,12 @@ struct ModelChoice: ParsableArguments {
   @Argument(help: "A specification file.", completion: .swiftFile)
   var path: String
 
-  @Option(name: .customLong("model"), help: "The name of the model to use. (default: the first)", completion: .models)
+  @Option(
+    name: .customLong("model"),
+    help: """
+      The name of the model to use. (default: the first; for prove, fallacies and drive, the first that is expected to \
+      hold)
+      """, completion: .models)
   var model: String?
 
   @OptionGroup var constants: ConstantsOption
@@ -90,17 +95,15 @@ struct ModelChoice: ParsableArguments {
   ///   - command: The name of the calling command, for error messages.
   ///   - prefersHolding: Whether the default is the first model that is expected to hold, instead of the first.
   ///   - kind: The build that the command needs, whatever the command line says.
-  ///   - excludesOverflow: Whether the command leaves out the steps that overflow a network, instead of reporting them.
   func compile(
     for command: String, faults: String? = nil, prefersHolding: Bool = false, kind: Build.Kind? = nil,
-    start: String? = nil, isForProofs: Bool = false, excludesOverflow: Bool = false
+    start: String? = nil, isForProofs: Bool = false
   ) async throws -> (chosen: CompiledModel, all: [ModelRunner.Model]) {
     var file = try SpecificationFile.file(at: path, with: compilation.companions, command: command)
     file.isForProofs = isForProofs
     let values = try ConstantSetting.values(constants.settings, command: command)
     let runner = try ModelRunner(
       file, optimization: compilation.optimization.value, kind: kind, purpose: command, faults: faults, start: start)
-    if excludesOverflow { try runner.requireNetworkCapacity(in: values) }
     let all = try await runner.models()
     let named = model ?? (prefersHolding ? all.first { $0.expectation == "holds" && $0.isScenario != true }?.name : nil)
     let chosen = try runner.choose(from: all, named: named.map { [$0] } ?? [], setsConstants: true)[0]

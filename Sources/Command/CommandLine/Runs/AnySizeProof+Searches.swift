@@ -54,6 +54,7 @@ extension AnySizeProof {
   func sample(_ model: CompiledModel, searchSeconds: Int = 2) async throws -> (Sample, violated: ProofReport?) {
     var request = Request.Proving(code: "")
     request.onlySamples = true
+    request.hasUnboundedNetworks = UnboundedNetworks.occur(in: model.runner.file)
     request.searchSeconds = searchSeconds
     let (lines, report) = try await ask(model, request)
     guard let json = lines.first else { throw CommandError.noReport }

@@ -11,13 +11,10 @@ extension ModelRunner {
     return capacity
   }
 
-  /// Refuses a proof that would rest on a capacity that the user has not chosen.
-  func requireNetworkCapacity(in values: ConstantValues) throws(CommandError) {
-    guard UnboundedNetworks.occur(in: file), try networkCapacity(in: values) == nil else { return }
-    throw CommandError(
-      .usage,
-      "\(file.path): a proof would cover only \(UnboundedNetworks.capacities[0]) messages in an UnboundedNetwork; "
-        + "choose the number with -D \(UnboundedNetworks.constant)=N, or use --any-size")
+  /// The capacity of the file's unbounded networks, if it has some and the user has not chosen one.
+  func unchosenNetworkCapacity(in values: ConstantValues) throws(CommandError) -> Int? {
+    guard UnboundedNetworks.occur(in: file), try networkCapacity(in: values) == nil else { return nil }
+    return UnboundedNetworks.capacities[0]
   }
 
   /// Each capacity that a search with these constants may have ended with, as constants to add to them.

@@ -232,6 +232,7 @@ struct ModelRunner: Sendable {
     let reason = failure.message + fault.message
     var error = CommandError(
       Status(rawValue: failure.code) ?? .internalError, location + model + reason, reason: location + reason)
+    error.details = failure.details ?? []
     error.isAboutCheckpoint = failure.isAboutCheckpoint ?? false
     return error
   }

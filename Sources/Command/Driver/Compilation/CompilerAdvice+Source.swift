@@ -176,7 +176,7 @@ extension CompilerAdvice {
     Advice(
       "the guard and the effect take the state, then one parameter for each type or collection after for: and for the "
         + "value that each: or receiving: chooses, as in { s, client in … }; if the guard returns an optional, the "
-        + "effect also takes the unwrapped value")
+        + "effect also takes the unwrapped value, and some forms need the argument finding: Value.self")
   }
 
   private static func conditionWithoutResult(_ error: CompilerMessage) -> Advice? {
@@ -188,7 +188,8 @@ extension CompilerAdvice {
     guard let closure = error.closure, error.callee == "Action", error.code.isGuard(closure) else { return nil }
     return Advice(
       "to pass a value from the guard to the effect, return an optional, and add a parameter for it to the effect: "
-        + "{ s -> Value? in … } then: { s, value in … }")
+        + "{ s -> Value? in … } then: { s, value in … }; with each: after several parameters, also add finding: Value.self"
+    )
   }
 
   private static func closureForKeyPath(_ error: CompilerMessage) -> Advice? {

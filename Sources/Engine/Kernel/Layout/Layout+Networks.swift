@@ -30,6 +30,10 @@ extension Layout {
         && state.load(fromByteOffset: transport, as: UInt8.self) & Self.duplicating != 0
     }
 
+    package func isFIFO(in state: UnsafeRawPointer) -> Bool {
+      state.load(fromByteOffset: transport, as: UInt8.self) & Self.fifo != 0
+    }
+
     /// Lets the network duplicate messages and, if `reordering` is true, also lose and reorder them.
     package func relaxTransport(in state: UnsafeMutableRawPointer, reordering: Bool) {
       guard !list.isSet(state + bytes.lowerBound) else { return }
@@ -39,6 +43,7 @@ extension Layout {
 
     // These bits must match the encoding of `Transport`.
     private static var duplicating: UInt8 { 2 }
+    private static var fifo: UInt8 { 8 }
     private static var unorderedAndLosing: UInt8 { 5 }
   }
 

@@ -33,24 +33,12 @@ extension TransitionSystem {
     layout.pooledTypes.first { [.existential, .object, .opaque].contains($0.type.form) }
   }
 
-  /// Names the first pooled field, and the bounded type that can replace it. Nil if there is no such field.
-  package var adviceOnBoundedTypes: String? {
+  /// Names the first pooled field. Nil if there is none.
+  package var demandForBoundedTypes: String? {
     let types = layout.pooledTypes
     // An enum is usually pooled only because of a collection or a string in its payload.
-    guard
-      let (field, layout, type) = types.first(where: { $0.type.isCollection || $0.type.form == .text }) ?? types.first
-    else { return nil }
-
-    let element = type.element()?.typeName ?? ""
-    let replacement: String =
-      switch type.form {
-      case .text: "an enum or an ID"
-      case .sequence: "Queue<4, \(element)>, or a Map if the length never changes,"
-      case .set: "ValueSet<4, \(element)>"
-      case .dictionary: "Key.Map<\(type.element()?.storedFields.last?.layout.typeName ?? "")?>, with an ID as the key,"
-      default: "a struct or an enum of bounded types"
-      }
-    return "the state must consist of bounded types, but the field \(field) contains the type \(layout.typeName); "
-      + "use \(replacement) instead"
+    return (types.first { $0.type.isCollection || $0.type.form == .text } ?? types.first).map {
+      "the state must consist of bounded types, but the field \($0.field) contains the type \($0.layout.typeName)"
+    }
   }
 }

@@ -24,6 +24,7 @@ final class EventChannel: Sendable {
     output = duplicate(1)
     dup2(2, 1)
     ce_silence_trials()
+    ce_capture_trap_messages()
     signal(SIGPIPE, SIG_IGN)
 
     if CommandLine.arguments.count > 1 {

@@ -163,8 +163,6 @@ public enum SpecificationProgram {
   public static func declare(
     importedModules: [String], inlinesHashTables: Bool, hasOwnHashTables: Bool, declarations: String
   ) {
-    // `TrapMessages` misses the imported code that is inlined, and the generic code that it calls in Swift's runtime.
-    ce_capture_trap_messages()
     ImportedCode.modules = importedModules
     ImportedCode.inlinesHashTables = inlinesHashTables
     ImportedCode.declarations = declarations

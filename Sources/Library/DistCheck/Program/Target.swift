@@ -208,7 +208,7 @@ extension TransitionSystem {
   }
 
   func requireBoundedTypes(for use: String) throws(Event.Failure) {
-    if let advice = adviceOnBoundedTypes { throw .usage("\(use): \(advice)") }
+    if let demand = demandForBoundedTypes { throw .usage("\(use): \(demand); see distcheck help draft-to-proof") }
   }
 
   var isTranslatable: Bool { !hasChance && !hasPooledValues && !fixedInputs.contains(.fixedRandomNumbers) }

@@ -14,10 +14,25 @@ extension CheckTask {
 
   func addGrowth(to result: inout CheckResult, within time: Duration) {
     guard let growth = growth(within: time),
-      !result.remarks.contains(where: { $0.text.contains("\(growth.field) seems") }),
-      result.facts.size?.fields.contains(where: { $0.isGrowing && $0.name == growth.field }) == false
+      !result.remarks.contains(where: { $0.text.contains("\(growth.field) seems") })
     else { return }
     result.facts.size?.advice.insert(growth.remark, at: 0)
+  }
+
+  /// A search with symmetry cannot use network sets, which gain far more.
+  func addAdviceOnSymmetry(to result: inout CheckResult, _ system: TransitionSystem, within time: Duration) {
+    guard system.interchangeable.isEmpty, result.facts.size != nil, result.distinctStates >= 1_000,
+      result.facts.networkSets.map({ $0.obstacle != nil }) ?? true
+    else { return }
+    let lines = SideBudget.current.run(.size, atMost: time) { limit in
+      DraftSample(system, until: limit)
+        .adviceOnSymmetry(specification: target.specificationName, hasSizes: target.hasSizes)
+    }
+    result.facts.size?.advice += lines
+    if !lines.isEmpty, !system.layout.networks.isEmpty {
+      result.facts.size?.advice.append(
+        "a search without --symmetry and --max-states may be faster still, by using network sets")
+    }
   }
 
   /// Finds out whether a stopped search would finish with network sets, if symmetry or temporal properties have ruled
@@ -50,7 +65,7 @@ extension CheckTask {
   /// Suggests options that would reduce the number of states. The `distcheck` command adds the suggestion of a smaller
   /// size parameter, since that needs another build.
   func suggestions(for checker: Checker) -> [Suggestion] {
-    checker.suggestions + [tighterBound(in: checker.system)].compactMap(\.self)
+    checker.suggestions { try? target.duringSearch.system() } + [tighterBound(in: checker.system)].compactMap(\.self)
   }
 
   /// Suggests lowering the largest bound that `-D` can set. Constants that are bounds are recognised by their names.
@@ -62,7 +77,8 @@ extension CheckTask {
     for (name, constant) in system.constants where name.hasPrefix("max") {
       // `Int.max` means that there is no bound.
       guard case .integer(let value) = constant, value > largest?.value ?? 1, value < .max else { continue }
-      let smaller: Model? = unlessFailing { [model] in try? model.setting([(name: name, text: "\(value - 1)")]) }
+      // An assumption may rule the smaller value out.
+      let smaller = unlessFailing { [model] in try? model.setting([(name: name, text: "\(value - 1)")]).lowered() }
       if smaller != nil { largest = (name, value) }
     }
     return largest.map {

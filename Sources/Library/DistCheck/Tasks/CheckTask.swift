@@ -206,6 +206,7 @@ struct CheckTask: ModelTask {
 
     if request.analyzesSize, result.fault == nil {
       result.facts.size = checker.analyzeSize(states: min(result.distinctStates, 2_000_000), within: .seconds(60))
+      if !result.isComplete { addGrowth(to: &result, within: .seconds(10)) }
     } else if let reason = result.stopReason, reason.isExtentBound || [.timeout, .interrupt, .memory].contains(reason),
       result.verdict == .inconclusive, !result.isComplete, result.unfinished == nil, result.distinctStates >= 1_000
     {
@@ -214,6 +215,9 @@ struct CheckTask: ModelTask {
         within: .milliseconds(isWaitedFor ? 400 : 5_000), as: .size)
       addGrowth(to: &result, within: .seconds(10))
     }
+    guard result.facts.size != nil else { return }
+    if isWaitedFor { SideBudget.current.allow(.milliseconds(400)) }
+    addAdviceOnSymmetry(to: &result, checker.system, within: .milliseconds(isWaitedFor ? 300 : 2_000))
     result.facts.size?.suggestions = suggestions(for: checker)
     if let trial { addAdvice(on: trial, to: &result) }
   }

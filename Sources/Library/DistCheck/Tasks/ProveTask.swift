@@ -15,7 +15,9 @@ struct ProveTask: ModelTask {
   func run() throws(Event.Failure) {
     var strengthened = target.unlimited
     strengthened.model = strengthened.model.withStrengthenings()
-    let whole = try strengthened.system().translatable(for: "prove")
+    let whole = try strengthened.system()
+    try requireConverted(whole)
+    try whole.translatable(for: "prove")
 
     let isStopped = channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     let start = ContinuousClock.now
@@ -60,13 +62,7 @@ struct ProveTask: ModelTask {
       return channel.send(.proved(report))
     }
 
-    let result: Prover.Result
-    do throws(Prover.Stop) {
-      result = try Prover.prove(system, program, proverOptions(system), search: Checker.search, isStopped: isStopped)
-    } catch {
-      try refuseAfterCrash()
-      throw failure(error)
-    }
+    let result = try prove(system, program, isStopped)
 
     if let file = request.questions, let transcript = result.transcript {
       do { try WholeFile.write(transcript, to: file) } catch {
@@ -86,6 +82,47 @@ struct ProveTask: ModelTask {
     report.stopReason = result.isStopped ? Self.stopReason : nil
     report.failures = result.failures.map { "\($0.action): \($0.message)\($0.line.map { " (line \($0))" } ?? "")" }
     channel.send(.proved(report))
+  }
+
+  /// Reports all code that cannot be translated at once, before the solver runs.
+  private func prove(_ system: TransitionSystem, _ program: ProgramCode, _ isStopped: @escaping () -> Bool)
+    throws(Event.Failure) -> Prover.Result
+  {
+    var gaps: [String] = []
+    var first: TranslatedSystem.Gap?
+    var options = proverOptions(system)
+    options.onGaps = { found, isFatal in
+      first = found.first
+      gaps = found.map { text(ofUntranslatable: $0.name, $0.reason, line: $0.line) }
+      guard !isFatal, request.rejectedLemmas == nil else { return }
+      for gap in gaps {
+        var event = Event.SearchProgress(
+          distinctStates: 0, generatedStates: 0, depth: 0, queued: 0, seconds: 0, memory: 0, property: nil,
+          activity: "translating")
+        event.warning = gap
+        channel.send(.searched(event))
+      }
+      gaps = []
+    }
+
+    do throws(Prover.Stop) {
+      return try Prover.prove(system, program, options, search: Checker.search, isStopped: isStopped)
+    } catch {
+      try refuseAfterCrash()
+      var refusal = failure(error)
+      if case .untranslatable = error { refusal.details = gaps.filter { $0 != refusal.message } }
+      if case .stopped = error, let first {
+        refusal.details = [
+          "it had got as far as \(first.name)\(first.line.map { " (line \($0))" } ?? ""); "
+            + "code that builds, sorts or returns arrays is slow to translate, so loop over the state's own containers"
+        ]
+      }
+      throw refusal
+    }
+  }
+
+  private func text(ofUntranslatable part: String, _ reason: String, line: Int?) -> String {
+    "\(specification)\(line.map { ":\($0)" } ?? ""): \(part) cannot be translated into a formula: \(reason)"
   }
 
   private var notes: [String] {
@@ -127,7 +164,7 @@ struct ProveTask: ModelTask {
 
   private func proverOptions(_ system: TransitionSystem) -> Prover.Options {
     var result = Prover.Options()
-    result.specification = String("\(model.type)".prefix { $0 != "<" })
+    result.specification = target.specificationName
     result.bound = request.bound
     result.keepsQuestions = request.questions != nil
     result.looksForInvariants = request.infers
@@ -203,8 +240,7 @@ struct ProveTask: ModelTask {
     case .nothingToProve:
       .specification(.usage, "there is nothing to prove: the model has no Always or Step property", model: model)
     case .untranslatable(let part, let reason, let line):
-      .inconclusive(
-        "\(specification)\(line.map { ":\($0)" } ?? ""): \(part) cannot be translated into a formula: \(reason)")
+      .inconclusive(text(ofUntranslatable: part, reason, line: line))
     case .disagreement(let difference):
       .internalError("the formulas disagree with the compiled code, so nothing is proved: \(difference)")
     case .stopped:

@@ -240,6 +240,12 @@ struct Primitives {
         try call.requireNumber(call.types[0])
         return try choose(call[0].term, call[1].term)
       }
+      add("\(name)(_:_:)") { call in
+        let result = try choose(call[0].term, call[1].term)
+        let range = try call.machine.types.shape(of: SwiftType(name: "Bounded", arguments: call.types)).sort!
+        call.machine.fail(if: !range.contains(result))
+        return .scalar(result)
+      }
     }
 
     add("Bounded.init(_:) Bounded.init(integerLiteral:) ID.init(_:) ID.init(integerLiteral:)") {

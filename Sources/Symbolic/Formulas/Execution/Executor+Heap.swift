@@ -31,6 +31,9 @@ extension Executor {
       if try isArray(try call.term(0)) { hasArrays = true }
       return .scalar(try allocate(try call.term(1), &memory))
 
+    // The optimiser can leave a key path that nothing uses. It has no bytes, so any real use of it is still refused.
+    case "swift_getKeyPath": return .scalar(try allocate(terms.constant(0, 64), &memory))
+
     case "swift_slowAlloc": return .scalar(try allocate(try call.term(0), &memory))
 
     case "$sSa28_allocateBufferUninitialized15minimumCapacitys016_ContiguousArrayB0VyxGSi_tFZ",

@@ -1,0 +1,131 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Follows the advice that a first draft gets.
+@Suite(.timed, .serialized) struct NextStepTests {
+  private static let draft = """
+    import DistCheckSwift
+
+    struct FanOut: Specification {
+      var servers = 9
+      var maxRounds = 2
+      var peeks = false
+      var unwraps = false
+      enum Message: NetworkMessage { case ask(to: Int, about: String), answer(from: Int) }
+      struct Key: Hashable { var round: Int, topic: String }
+      struct State: Variables {
+        var asked: Set<Int> = []
+        var answers: [Int: [String]] = [:]
+        var seen: [Key: Bool] = [:]
+        var network = UnboundedNetwork<Message>(.unordered.losing)
+      }
+      var actions: Actions<State> {
+        Action("Ask", for: 0..<servers) { s, n in !s.asked.contains(n) } then: { s, n in
+          s.asked.insert(n)
+          if unwraps { s.answers[n]!.append("never") }
+          if !peeks || !s.network.contains(where: { _ in true }) { s.network.send(.ask(to: n, about: "default")) }
+        }
+        On("Answer", \\.network, Message.ask) { s, n, topic in
+          s.seen[Key(round: maxRounds, topic: topic)] = true
+          s.network.send(.answer(from: n))
+        }
+        On("Hear", \\.network, Message.answer) { s, n in s.answers[n, default: []].append("2 late") }
+        Action("Lose", losing: \\.network)
+      }
+      var properties: Properties<State> { Always("only the asked answer") { s in s.answers.count <= s.asked.count } }
+      var assumptions: Assumptions { Assume("several rounds") { maxRounds > 1 } }
+      static var models: Models { Model("all", FanOut()).mayStopAnywhere() }
+    }
+
+    """
+
+  private static let workspace = try! Workspace()
+
+  private func run(_ command: String) async throws -> Outcome {
+    try Self.workspace.write("draft.swift", Self.draft)
+    return try await Self.workspace.shell("\"$distcheck\" \(command)")
+  }
+
+  @Test(arguments: [false, true]) func noSuggestedCommandIsRefused(peeks: Bool) async throws {
+    let stopped = try await run("draft.swift -D peeks=\(peeks) --max-states 1500")
+    let commands = stopped.output.split(separator: "\n").compactMap { $0.wholeMatch(of: /\s+distcheck (.*)/)?.1 }
+    #expect(stopped.code == 20 && !commands.isEmpty, "\(stopped)")
+    #expect(!stopped.output.contains("growing") && !(peeks && stopped.output.contains("--any-messages")))
+
+    for command in commands {
+      let limit = command.hasPrefix("simulate") ? "--walks 3" : "--max-states 100"
+      let outcome = try await run("\(command) \(limit)")
+      #expect([0, 20].contains(outcome.code), "\(command): \(outcome)")
+    }
+  }
+
+  @Test(.needs(.linux)) func aTrapIsReportedOnceWithItsReason() async throws {
+    let outcome = try await run("draft.swift -D unwraps=true")
+    #expect(outcome.code == 75 && outcome.output.contains("found nil") && outcome.errors.isEmpty, "\(outcome)")
+  }
+
+  /// Puts the declarations into a specification of their own, as they are printed.
+  @Test func theDeclarationsForAProofCompile() async throws {
+    let refusal = try await run("prove draft.swift --any-size -D servers=3")
+    #expect(refusal.code == 64, "\(refusal)")
+
+    let lines = refusal.errors.split(separator: "\n").filter { $0.hasPrefix("    ") }.map { $0.dropFirst(4) }
+    func section(_ title: String) -> [Substring] {
+      Array(lines.drop { $0 != "// In \(title):" }.dropFirst().prefix { !$0.hasPrefix("//") })
+    }
+    let parts: [[Substring]] = [
+      ["import DistCheckSwift"], Array(lines.prefix { !$0.hasPrefix("// In") }),
+      ["struct Key: Hashable { var round: Int"], section("Key"),
+      ["}", "enum Message: NetworkMessage {"], section("Message"), ["}", "struct Converted: BitwiseCopyable {"],
+      section("State"), ["}", "struct State: Variables { var n = 0 }", "var actions: Actions<State> {"],
+      section("the actions").map { $0 + " { _, _ in }" },
+      ["}", "static var models: Models { Model(\"m\", FanOut<3>()) }", "}"],
+    ]
+    #expect(section("State").count == 4 && section("Message").count == 2 && section("the actions").count == 1)
+
+    try Self.workspace.write("converted.swift", parts.joined().joined(separator: "\n"))
+    let outcome = try await run("converted.swift")
+    #expect(outcome.code == 0, "\(refusal.errors)\(outcome)")
+  }
+
+  @Test(.needs(.z3)) func keyPathsInAProof() async throws {
+    try Self.workspace.write(
+      "paths.swift",
+      """
+      import DistCheckSwift
+
+      struct Paths<let clients: Int>: Specification {
+        typealias Client = ID<Clients, clients>
+        var checks = true
+        var lists = false
+        struct Locals: Variables { var since = 0, isAllowed = false }
+        struct State: Variables {
+          var client = Client.Processes<Locals>()
+          var leases = Client.Map<Int?>(nil)
+        }
+        var actions: Actions<State> {
+          Role(\\.client) {
+            Line("ask") { s, me in s.leases[me.id] = 1 }
+            Line("decide") { s, me in
+              let hasLease = s.leases[me.id] != nil
+              me.isAllowed = hasLease || !checks
+            }
+          }
+          if lists {
+            Action("Expire", each: \\.leases.keys) { s, c in s.leases[c] = nil }
+            Action("Renew", each: \\.leases.keys) { s, c in s.leases[c] = 1 }
+          }
+        }
+        var properties: Properties<State> { Always("one") { s in s.leases.allSatisfy { $0 ?? 1 == 1 } } }
+        static var models: Models { Model("two", Paths<2>()) }
+      }
+
+      """)
+    let proof = try await run("prove paths.swift")
+    #expect(proof.code == 0, "\(proof)")
+    let refusal = try await run("prove paths.swift -D lists=true")
+    #expect(
+      refusal.code == 20 && ["paths.swift:21:", "paths.swift:22:"].allSatisfy(refusal.errors.contains), "\(refusal)")
+  }
+}
