@@ -94,7 +94,7 @@ import Testing
 
   @Test func aModelBelongsToItsOwnSpecification() async throws {
     let output = try await summary()
-    #expect(output.contains(/\n  Once\n  ✓ quorums meet +1 model\n/) && output.contains("Checked Once for tries=7."))
+    #expect(output.contains(/\n  Once\n  ✓ quorums meet +1 model\n/) && output.contains("Checked Once for 7 tries."))
     #expect(try await summary("--model listed").contains("holds: \"quorums meet\"\n    left out: deadlocks\n"))
   }
 
@@ -106,14 +106,15 @@ import Testing
       "within a fault budget (without faults; at most two crashes).", "Symmetry is assumed in \"high\".",
       "Different fairness is assumed in \"fair\".", "Deadlocks were not looked for in \"listed\".",
     ] {
-      #expect(output.ranges(of: sentence).count == 1 && page.contains(sentence), "\(sentence)")
+      #expect(page.ranges(of: sentence).count == 1, "\(sentence)")
     }
+    #expect(output.contains("rest on a fault budget, symmetry or other fairness; some models skip deadlocks."))
     #expect(try await summary("--model 'read one'").contains("left out: \"forgotten\"\n"))
     #expect(try await !summary("--json").contains("forgotten"))
   }
 
   @Test func anOpenModelSupportsNoClaim() async throws {
-    #expect(try await summary("--safety").contains("Checked Stairs for n=1–2, top=3|8, skips=false, logs=false"))
+    #expect(try await summary("--safety").contains("Checked Stairs for n = 1 or 2 and top = 3 or 8,"))
     #expect(try await summary("--max-depth 6").contains("never enabled in the states that were explored: Rest"))
   }
 }

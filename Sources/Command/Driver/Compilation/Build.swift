@@ -101,8 +101,6 @@ package struct Build: Hashable, Sendable {
   }
 
   static let optimizerFlags: [String] = ["-O", "-Xllvm", "-sil-fso-disable-arg-explosion"]
-  /// Swift 6.3 crashes if it specialises a closure for a key path such as `\.map.keys`, whose type has a size parameter.
-  static let flagsAfterCrash: [String] = ["-Xllvm", "-sil-disable-pass=constant-capture-propagation"]
   static let disabledPasses: [String] =
     ["redundant-load-elimination", "dead-store-elimination"].flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
 }

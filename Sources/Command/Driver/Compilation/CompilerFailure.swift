@@ -22,11 +22,17 @@ struct CompilerFailure {
     cause = status.text
   }
 
+  /// Swift 6.3 cannot emit a key path to a computed member of a type that has a size parameter.
+  private var advice: String {
+    guard output.contains("emitKeyPathComponent") else { return "" }
+    return #"; replace each key path through a bounded type, such as \.log.last, with a closure: { $0.log.last }"#
+  }
+
   /// Returns a one-line message, and saves the compiler's lengthy output to a file.
   func message(keptIn cache: SpecificationCache, for file: SpecificationFile) -> String {
     let name = "\(CacheFolder.logPrefix)\(Checksum.name(of: file.url.standardizedFileURL.path)).txt"
     let log = cache.folder.appending(path: name)
-    let message = "the Swift compiler crashed on this file (\(cause))"
+    let message = "the Swift compiler crashed on this file (\(cause))\(advice)"
     do {
       try Data(output.utf8).write(to: log)
       return "\(message); its output is in \(log.path)"

@@ -20,7 +20,6 @@ struct SpecificationCompiler: Sendable {
   /// Whether the type checker should give up early in a file that declares a `Role`, where diagnosing a mistake can
   /// take a very long time.
   private var limitsTypeChecker = true
-  private var avoidsKnownCrashes: Bool = false
   private(set) var dialect: Dialect = []
   /// Every lookup in the cache needs these parts of the generated source, and scanning for them is slow.
   private let traits: LazyText = LazyText()
@@ -306,7 +305,7 @@ struct SpecificationCompiler: Sendable {
     let result = try await run(
       toolchain.compiler,
       build.flags(in: dialect, mayOptimize: !omittedStages.contains(.optimization)) + limit + overlay + moduleArguments
-        + (avoidsKnownCrashes ? Build.flagsAfterCrash : []) + [generated]
+        + [generated]
         + sources.map(\.compiled) + ["-o", work.program.path]
         + product,
       in: work)
@@ -327,10 +326,6 @@ struct SpecificationCompiler: Sendable {
     }
 
     if let failure = CompilerFailure(output, result.status) {
-      if build.kind != .unoptimized, build.kind != .reference, !avoidsKnownCrashes {
-        plain.avoidsKnownCrashes = true
-        return try await plain.compile(build, main: main, texts: texts, in: work, &diagnostics)
-      }
       throw CommandError(.internalError, "\(file.path): \(failure.message(keptIn: cache, for: file))")
     }
 

@@ -70,7 +70,7 @@ public struct Answers<Kind, let size: Int, Reply>: Sequence {
   public subscript(target: ID<Kind, size>) -> Reply? { @inline(__always) get { replies[target] } }
 
   /// The targets that have replied.
-  @inlinable @inline(__always)
+  @_alwaysEmitIntoClient @inline(__always)  // With `@inlinable`, a key path to this property crashes Swift 6.3.
   public var senders: ID<Kind, size>.Set { replies.keys { $0 != nil } }
 
   /// The number of targets that have replied.

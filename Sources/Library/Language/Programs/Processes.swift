@@ -68,7 +68,7 @@ public struct Processes<Kind, let size: Int, Locals: ValueVariables> {
   public func count(at name: StaticString) -> Int { at(name).count }
 
   /// The processes that have finished their program.
-  @inlinable @inline(__always)
+  @_alwaysEmitIntoClient @inline(__always)  // With `@inlinable`, a key path to this property crashes Swift 6.3.
   public var done: Identity.Set {
     let table = LineTable.of(Self.self, header)
     table.pointee.observations.note(ProcessObservations.done)
@@ -76,7 +76,7 @@ public struct Processes<Kind, let size: Int, Locals: ValueVariables> {
   }
 
   /// The processes that have crashed, and do not restart.
-  @inlinable @inline(__always)
+  @_alwaysEmitIntoClient @inline(__always)  // With `@inlinable`, a key path to this property crashes Swift 6.3.
   public var crashed: Identity.Set {
     let table = LineTable.of(Self.self, header)
     table.pointee.observations.note(ProcessObservations.crashed)

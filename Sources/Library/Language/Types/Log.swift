@@ -54,7 +54,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   }
 
   /// The indices of the entries, 1 to `lastIndex`.
-  @inlinable
+  @_alwaysEmitIntoClient  // With `@inlinable`, a key path to this property crashes Swift 6.3.
   public var indices: Range<Int> { 1..<elements.count &+ 1 }
 
   /// Whether there is an entry at an index.

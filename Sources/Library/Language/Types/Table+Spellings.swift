@@ -1,22 +1,23 @@
 import DistCheckKernel
 
 // The operations of Swift's `Dictionary`. They are disfavoured overloads, so that a specification's own extension with the
-// same name keeps its meaning.
+// same name keeps its meaning. The views are emitted into the client, because Swift 6.3 otherwise crashes on a key path
+// to them, such as `each: \.map.keys`.
 
 extension Table {
   /// All values of the key type, including keys whose value is nil.
-  @inlinable @_disfavoredOverload
+  @_alwaysEmitIntoClient @_disfavoredOverload
   public var keys: AllValues<Key> { Key.allValues }
 
   /// The values, in the order of their keys.
-  @inlinable @_disfavoredOverload
+  @_alwaysEmitIntoClient @_disfavoredOverload
   public var values: ValueView { ValueView(self) }
 
   /// The keys with their values: `for (key, value) in map.entries`.
   ///
   /// This module does not make the map itself a sequence. In `map.contains { $0.key == k }`, `$0` is a value, and if
   /// the map were a sequence of entries, the compiler could silently treat `$0` as an entry instead.
-  @inlinable @_disfavoredOverload
+  @_alwaysEmitIntoClient @_disfavoredOverload
   public var entries: EntryView { EntryView(self) }
 
   /// A map with the same keys and transformed values.
