@@ -99,7 +99,7 @@ import Testing
         typealias Client = ID<Clients, clients>
         var checks = true
         var lists = false
-        struct Locals: Variables { var since = 0, isAllowed = false }
+        struct Locals: Variables { var since = 0, isAllowed = false, pair = (0, false) }
         struct State: Variables {
           var client = Client.Processes<Locals>()
           var leases = Client.Map<Int?>(nil)
@@ -110,6 +110,8 @@ import Testing
             Line("decide") { s, me in
               let hasLease = s.leases[me.id] != nil
               me.isAllowed = hasLease || !checks
+              me.since += hasLease && checks ? 0 : 1
+              me.pair.1 = hasLease && me.isAllowed
             }
           }
           if lists {
@@ -126,6 +128,6 @@ import Testing
     #expect(proof.code == 0, "\(proof)")
     let refusal = try await run("prove paths.swift -D lists=true")
     #expect(
-      refusal.code == 20 && ["paths.swift:21:", "paths.swift:22:"].allSatisfy(refusal.errors.contains), "\(refusal)")
+      refusal.code == 20 && ["paths.swift:23:", "paths.swift:24:"].allSatisfy(refusal.errors.contains), "\(refusal)")
   }
 }

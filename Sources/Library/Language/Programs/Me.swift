@@ -55,7 +55,9 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
       if conditionReads != nil { noteRead(at: offset ?? ConditionReads.wrapped) }
       if let offset { overwrite(at: offset, size: MemoryLayout<Value>.size) }
       beginWrite(at: offset, size: MemoryLayout<Value>.size)
-      storage[keyPath: path] = newValue
+      // After `me.x = a || b`, the optimiser has copied the key path into both branches, and no longer knows it here.
+      // The offset is folded before that.
+      if let offset { store(newValue, at: offset) } else { storage[keyPath: path] = newValue }
       endWrite(at: offset)
     }
     @_transparent _modify {
@@ -64,6 +66,13 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
       beginWrite(at: offset, size: MemoryLayout<Value>.size)
       yield &storage[keyPath: path]
       endWrite(at: offset)
+    }
+  }
+
+  @inlinable @inline(__always)
+  mutating func store<Value>(_ value: Value, at offset: Int) {
+    withUnsafeMutablePointer(to: &storage) {
+      (UnsafeMutableRawPointer($0) + offset).assumingMemoryBound(to: Value.self).pointee = value
     }
   }
 
