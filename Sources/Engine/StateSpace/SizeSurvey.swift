@@ -215,7 +215,8 @@ package final class SizeSurvey {
     var random = RandomSource(seed: 0, walk: 0)
     let sample = pairs.count <= 200 ? pairs : (0..<200).map { _ in pairs[random.below(pairs.count)] }
     let mixtures = (0..<200).map { _ in
-      let (own, other) = (states.state(random.below(states.count)), states.state(random.below(states.count)))
+      let own = states.state(random.below(states.count))
+      let other = states.state(random.below(states.count))
       return (own, own.indices.map { own[$0] & ~field.mask[$0] | other[$0] & field.mask[$0] })
     }
     let isAlike = unlessFailing { [self] in

@@ -20,7 +20,8 @@ struct Lasso {
     // Two passes from the end reach the fixed point, because the second begins with the value at the start of the loop.
     func fixedPoint(from start: Bool, _ left: LTL, _ right: LTL, _ step: (Bool, Bool, _ later: Bool) -> Bool) -> [Bool]
     {
-      let (left, right) = (values(left), values(right))
+      let left = values(left)
+      let right = values(right)
       var result = [Bool](repeating: start, count: states.count)
       for position in [states.indices.reversed(), states.indices.reversed()].joined() {
         result[position] = step(left[position], right[position], result[next(after: position)])

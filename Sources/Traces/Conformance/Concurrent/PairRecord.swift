@@ -22,7 +22,8 @@ final class PairRecord {
   init(_ tracker: LogTracker) { self.tracker = tracker }
 
   func pair(_ first: LoggedEvent, _ second: LoggedEvent) -> UInt64 {
-    let (left, right) = (shape(of: first), shape(of: second))
+    let left = shape(of: first)
+    let right = shape(of: second)
     var hash = mix(left.kind, right.kind)
     for (row, atom) in left.atoms.enumerated() {
       for (column, other) in right.atoms.enumerated() where atom == other {

@@ -20,7 +20,7 @@ struct FieldLayout: Sendable {
   /// Whether the end of an operation has another unit than its start. `scale` then has the two units.
   var convertsEnd: Bool = false
   /// The units of a duration and of a moment, in nanoseconds.
-  var scale: (duration: Int128, time: Int128) = (1, 1)
+  var scale: RecordedDuration.Scale = (1, 1)
   /// Whether `found` is true if nothing was found.
   var isFoundNegated: Bool = false
   /// Whether reads have their results in `value`, although there is a field for results.

@@ -168,7 +168,8 @@ struct ItemTranslator {
     guard let moment = EventTime(anchor, item)?.ticks,
       let duration = RecordedDuration(item.shown(length))?.ticks(scale: layout.scale)
     else {
-      let (time, duration) = (item.shown(anchor).prefix(40), item.shown(length).prefix(40))
+      let time = item.shown(anchor).prefix(40)
+      let duration = item.shown(length).prefix(40)
       throw LogError("\(time) and \(duration) are not a time and a duration", file: file, line: item.line)
     }
     let hasStart = values[.start] != nil
@@ -290,7 +291,8 @@ struct ItemTranslator {
     if !isCall, let flag = values[.found].flatMap({ OutcomeWords.flag(item.shown($0)) }) {
       if isRead, flag == layout.isFoundNegated {
         try requirePlaceholder(hasOwnResult ? result : argument, item)
-        (argument, result) = (nil, nil)
+        argument = nil
+        result = nil
       } else if function == .contains, result == nil, !layout.isFoundNegated {
         result = values[.found]
       }

@@ -164,7 +164,7 @@ extension LayoutInference {
     // The unknown unit is most likely the known one. It is implausible if a client's operations would overlap, or if
     // most operations would take less than ten microseconds.
     let known = own ?? time!
-    func scale(_ unit: Unit) -> (duration: Int128, time: Int128) {
+    func scale(_ unit: Unit) -> RecordedDuration.Scale {
       ((own ?? unit).nanoseconds, (time ?? unit).nanoseconds)
     }
     let amounts = cells(name).compactMap { RecordedDuration($0.text)?.amount }.sorted()

@@ -70,7 +70,8 @@ extension LayoutInference {
       argument = name
       assign(.value, to: name)
     } else if let name = candidates.first(where: hasPositionalArguments) {
-      (key, argument) = (name, name)
+      key = name
+      argument = name
       assign(.arguments, to: name)
     } else if !calls.isEmpty, operations.allSatisfy({ [.add, .remove, .contains].contains(function(of: $0)) }),
       given.fields[.key] == nil, let name = standard("key")

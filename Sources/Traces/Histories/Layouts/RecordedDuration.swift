@@ -1,5 +1,7 @@
 /// The length of an operation, as a number with or without a unit: `12` or `1.5ms`.
 struct RecordedDuration {
+  typealias Scale = (duration: Int128, time: Int128)
+
   typealias Unit = ReadingOptions.TimeUnit
 
   static let suffixes: [(text: String, unit: Unit)] = [
@@ -21,7 +23,7 @@ struct RecordedDuration {
   /// The duration in the ticks of the history's times, or nil if that overflows.
   ///
   /// - Parameter scale: The units of a duration that has none of its own, and of a time, in nanoseconds.
-  func ticks(scale: (duration: Int128, time: Int128)) -> Int128? {
+  func ticks(scale: RecordedDuration.Scale) -> Int128? {
     let own = unit?.nanoseconds ?? scale.duration
     guard own > scale.time else { return amount / (scale.time / own) }
     let (ticks, overflows) = amount.multipliedReportingOverflow(by: own / scale.time)
