@@ -180,6 +180,19 @@ import Testing
     return reports
   }
 
+  /// The guards of Paxos ask for messages with predicates. If those counted as reads of the whole network, the cache would
+  /// need a number for nearly every state, and the search would be four times slower.
+  @Test func predicatesOverAGrowingNetworkAreCachedByMessage() async throws {
+    let file = Checkout.root.appending(path: "Specs/paxos.swift").path
+    let outcome = try await Self.workspace.get().shell(
+      "\"$distcheck\" '\(file)' --model 'three ballots' --json --optimize always --no-self-check --sieve never "
+        + "--tables always --max-states 20000")
+    let report = try #require(JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
+    let tables = try #require(report["tables"] as? [String: Any])
+    let values = try #require(tables["values"] as? Int)
+    #expect(tables["givenUp"] is NSNull && values < 5_000, "\(tables)")
+  }
+
   @Test(
     arguments: zip(1...3, ["--threads 1", "--threads 2 --symmetry --safety", "--threads 3 --faults crash=1"]))
   func sameResults(rows: Int, options: String) async throws {

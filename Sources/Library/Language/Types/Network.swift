@@ -100,16 +100,21 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   func filterOtherMessages(_ call: ce_filter_call, by predicate: (Message) -> Bool) -> Int {
     // The code that reads compiled specifications stops at this call, and so never meets the loop.
     _ = ce_filter_network(CE_FILTER_BEGIN, markedTransport.raw, 0)
-    Self.apply(predicate, toOtherMessagesOf: markedTransport.raw)
-    return ce_filter_network(call, markedTransport.raw, elements.count)
+    return withUnsafePointer(to: self) { Self.filter(otherMessagesOf: $0, call, by: predicate) }
   }
 
+  /// This takes a pointer, so that the optimiser cannot read the count on a path on which the network is not sealed. The
+  /// transition cache would take that for a read of all messages.
   @inlinable @inline(never)
-  static func apply(_ predicate: (Message) -> Bool, toOtherMessagesOf transport: UInt8) {
+  static func filter(
+    otherMessagesOf network: UnsafePointer<Self>, _ call: ce_filter_call, by predicate: (Message) -> Bool
+  ) -> Int {
+    let transport = network.pointee.markedTransport.raw
     var isMatch = false
     while let image = UnsafeRawPointer(bitPattern: ce_filter_network(CE_FILTER_NEXT, transport, isMatch ? 1 : 0)) {
       isMatch = predicate(Message.holdsHandles ? Images.loadPooled(image) : loadImage(image))
     }
+    return ce_filter_network(call, transport, network.pointee.elements.count)
   }
 
   @inlinable
