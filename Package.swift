@@ -179,6 +179,13 @@ let package = Package(
   swiftLanguageModes: [.v6]
 )
 
+// A later compiler may reject a private flag, and so break every package that depends on this one.
+#if compiler(>=6.4)
+  let usesPrivateFlags: Bool = false
+#else
+  let usesPrivateFlags: Bool = true
+#endif
+
 // Swift Build fails on a debug build of a whole module, and a manifest cannot ask which build system is used.
 #if compiler(>=6.4) || os(macOS)
   let isIncremental: Bool = true
@@ -234,29 +241,19 @@ let omittedChecks: [String] = [
 /// These passes of Swift's optimiser take a tenth of a build, and LLVM does their work again.
 let omittedPasses: [String] = ["mandatory-redundant-load-elimination", "loop-invariant-code-motion", "bcopts"]
 
-/// - Parameter checksAccesses: Whether to look for data races and overlapping accesses, as CI does.
-func swiftSettings(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
-  let name = target.shortName
-  var flags: [String] = omittedChecks.flatMap { ["-Xfrontend", $0] }
-  flags += omittedPasses.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
+/// The private flags, which only shorten the build.
+func timeSavers(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
+  let passes: [String] = omittedPasses + (checksAccesses ? [] : ["send-non-sendable"])
+  let flags: [String] =
+    omittedChecks.flatMap { ["-Xfrontend", $0] } + passes.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
   // Debug information would take 15% of a debug build.
   var debug: [String] = ["-Xfrontend", "-gnone", "-index-ignore-system-modules", "-index-ignore-clang-modules"]
-  if !checksAccesses {
-    flags += ["-Xllvm", "-sil-disable-pass=send-non-sendable"]
-    debug.append("-enforce-exclusivity=unchecked")
-  }
-
-  if hotModules.contains(name) { flags.append("-O") }
-  // An evaluation error jumps out of these modules. With exclusivity checks, that would leave an access open.
-  if name == "Saturation" || name == "Tables" { flags.append("-enforce-exclusivity=unchecked") }
-  if coldModules.contains(name) || target.name == "DistCheck" { flags.append("-Onone") }
-  if name == "Search" { debug += ["-assert-config", "Debug"] }
 
   // Each batch of files reads its whole module again, so the batches are large.
   let isWhole = !isIncremental && target.type != .executable
   debug += isWhole ? wholeModuleFlags : ["-driver-batch-size-limit", "200"]
   // Generating the code in one piece is less work. But these modules finish last, when the other cores are idle.
-  let isLast: Bool = name == "CommandLine" || name == "EngineTests"
+  let isLast: Bool = target.shortName == "CommandLine" || target.shortName == "EngineTests"
   if isWhole && !isLast { debug += ["-Xfrontend", "-enable-single-module-llvm-emission"] }
 
   var settings: [SwiftSetting] = [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))]
@@ -267,6 +264,22 @@ func swiftSettings(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
     settings.append(.enableExperimentalFeature("Embedded", .when(platforms: [.custom("none")])))
   }
   return settings
+}
+
+/// - Parameter checksAccesses: Whether to look for data races and overlapping accesses, as CI does.
+func swiftSettings(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
+  let name = target.shortName
+  var flags: [String] = []
+  var debug: [String] = checksAccesses ? [] : ["-enforce-exclusivity=unchecked"]
+
+  if hotModules.contains(name) { flags.append("-O") }
+  // An evaluation error jumps out of these modules. With exclusivity checks, that would leave an access open.
+  if name == "Saturation" || name == "Tables" { flags.append("-enforce-exclusivity=unchecked") }
+  if coldModules.contains(name) || target.name == "DistCheck" { flags.append("-Onone") }
+  if name == "Search" { debug += ["-assert-config", "Debug"] }
+
+  return [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))]
+    + (usesPrivateFlags ? timeSavers(of: target, checksAccesses: checksAccesses) : [])
 }
 
 // Flags that only contributors need are in .ci/settings.swift.

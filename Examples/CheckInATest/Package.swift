@@ -1,9 +1,9 @@
 // swift-tools-version: 6.3
 import PackageDescription
 
-// An example package that checks a specification in its tests. In your own package, depend on distcheck by its URL.
 let package = Package(
   name: "CheckInATest",
+  platforms: [.macOS(.v26)],
   dependencies: [.package(name: "distcheck", path: "../..")],
   targets: [
     .target(name: "LeaderLease", dependencies: [.product(name: "DistCheck", package: "distcheck")]),

@@ -13,4 +13,10 @@ import Testing
     let text = "Swift version \(version) (swift-\(version)-RELEASE)\nTarget: \(target)\n"
     #expect(CompilerTrial.isTested(versionText: text) == isTested)
   }
+
+  @Test func aRenamedPassIsNoticed() async throws {
+    let compiler = try #require(Toolchain.find("swiftc"))
+    #expect(try await CompilerFeature.canDisable(Build.faultyPasses, in: compiler))
+    #expect(try await !CompilerFeature.canDisable(Build.faultyPasses + ["dead-store-elim-renamed"], in: compiler))
+  }
 }

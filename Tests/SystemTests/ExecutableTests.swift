@@ -29,13 +29,73 @@ import Testing
     }
   }
 
+  /// A program without the standard library, which Linux does not have for macOS.
+  private static let variables = """
+    precedencegroup AssignmentPrecedence { assignment: true }
+    public struct Wide { var a: Builtin.Int64, b: Builtin.Int64, c: Builtin.Int8 }
+    @inline(never) func makeByte() -> Builtin.Int8 { Builtin.zeroInitializer() }
+    @inline(never) func makeWide() -> Wide {
+      Wide(a: Builtin.zeroInitializer(), b: Builtin.zeroInitializer(), c: makeByte())
+    }
+    var wide = makeWide()
+    private var byte = makeByte()
+    public struct Owner { static var shared = makeWide() }
+    public func read() -> (Wide, Builtin.Int8, Wide) { (wide, byte, Owner.shared) }
+    public func write(_ value: Wide) { wide = value; byte = value.c; Owner.shared = value }
+    @_cdecl("main") public func main() {}
+    """
+
+  /// ELF records the true size of each variable, so the same source for Linux gives the expected sizes.
+  @Test(
+    .needs(.linux, .python(module: "ziglang"), .tool("llvm-nm")),
+    arguments: [("arm64", "aarch64", "-O"), ("arm64", "aarch64", "-Onone"), ("x86_64", "x86_64", "-O")])
+  func theVariablesOfAMachOFile(architecture: String, zigName: String, level: String) async throws {
+    let workspace = try Workspace()
+    try workspace.write("a.swift", Self.variables)
+    func output(of line: String) async throws -> [[Substring]] {
+      let outcome = try await Outcome.of(URL(filePath: "/bin/sh"), ["-c", line], in: workspace.folder)
+      try #require(outcome.code == 0, "\(outcome.errors)")
+      return outcome.output.split(separator: "\n").map { $0.split(separator: " ") }
+    }
+    let compile = "swiftc -frontend -c a.swift -parse-stdlib -parse-as-library -module-name Spec \(level)"
+    let linux = try await output(of: "\(compile) -o linux.o && llvm-nm --defined-only --print-size linux.o")
+    let macOS = try await output(
+      of: """
+        \(compile) -target \(architecture)-apple-macosx26.0 -o a.o &&
+        python3 -m ziglang build-exe -target \(zigName)-macos -fno-compiler-rt -fno-ubsan-rt -fallow-shlib-undefined a.o &&
+        llvm-nm --defined-only a
+        """)
+
+    let slide: UInt64 = 0x7000_0000
+    let file = Array(try Data(contentsOf: workspace.folder.appending(path: "a")))
+    let found = try #require(ExecutableSymbols(file, headers: 0x1_0000_0000 + slide, onlyVariables: true)).variables
+      .filter { $0.name.hasPrefix("$s") }.sorted { $0.address < $1.address }
+    let expected = linux.filter { row in ["vp", "vpZ", "_Wz"].contains { row.last!.hasSuffix($0) } }
+
+    // There are three variables and their tokens, and no metadata.
+    #expect(expected.count == 6 && Set(found.map(\.name)) == Set(expected.map { String($0.last!) }))
+    for variable in found {
+      let size = try #require(expected.first { $0.last! == variable.name }.flatMap { Int($0[1], radix: 16) })
+      let address = macOS.first { $0.last == "_\(variable.name)" }.flatMap { UInt64($0[0], radix: 16) }
+      #expect(variable.address - slide == address && (size..<size + 16).contains(variable.size), "\(variable)")
+    }
+    #expect(zip(found, found.dropFirst()).allSatisfy { $0.address + UInt64($0.size) <= $1.address })
+
+    for position in stride(from: 4, to: 1_500, by: 3) {
+      var damaged = file
+      damaged[position] = 0xFF
+      _ = ExecutableSymbols(damaged, headers: 0, onlyVariables: true)
+      #expect(ExecutableSymbols(Array(file.prefix(position)), headers: 0) == nil)
+    }
+  }
+
   /// The test uses 2 MB of stack, which is more than a thread gets by default on macOS or with musl.
   @Test func threadsHaveLargeStacks() {
     func depth(_ rest: Int) -> Int {
       var frame = InlineArray<1024, UInt8>(repeating: 1)
       return withUnsafeMutableBytes(of: &frame) { Int($0[rest % 1024]) + (rest > 1 ? depth(rest - 1) : 0) }
     }
-    #expect(SystemThread.waiting { depth(2_000) } == 2_000)
+    #expect(SystemThread.withLargeStack { depth(2_000) } == 2_000)
   }
 
   @Test func theMappingSymbolsOfArm64AreLeftOut() throws {

@@ -61,7 +61,7 @@ package struct Requirement: Sendable {
   /// toolchain's LLVM tools.
   package static let linux = Requirement(name: "Linux") {
     #if os(Linux)
-      true
+      !Switches.imitatesMacOS
     #else
       false
     #endif

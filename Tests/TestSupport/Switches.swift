@@ -5,6 +5,9 @@ package enum Switches {
   /// Whether tests overwrite their reference files instead of comparing against them.
   package static let writesReferences: Bool = isOn("DISTCHECK_WRITE_REFERENCE")
 
+  /// Whether the tests run under `Tests/Scripts/Systems/macos/imitate`.
+  package static let imitatesMacOS: Bool = isOn("DISTCHECK_TEST_IMITATION")
+
   package static func isOn(_ name: String, in environment: [String: String] = ProcessInfo.processInfo.environment)
     -> Bool
   {

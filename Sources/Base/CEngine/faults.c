@@ -181,7 +181,16 @@ static void leave(int signal, siginfo_t *info, void *context) {
   jumpOut(here);
 }
 
+static pthread_key_t alternateStackKey;
+
+static void freeAlternateStack(void *memory) {
+  // macOS checks the size even when the stack is disabled.
+  stack_t stack = {.ss_size = ALTERNATE_STACK, .ss_flags = SS_DISABLE};
+  if (sigaltstack(&stack, NULL) == 0) munmap(memory, ALTERNATE_STACK);
+}
+
 static void install(void) {
+  pthread_key_create(&alternateStackKey, freeAlternateStack);
   struct sigaction action;
   memset(&action, 0, sizeof action);
   action.sa_sigaction = handle;
@@ -201,6 +210,7 @@ static void giveAlternateStack(void) {
   if (memory == MAP_FAILED) return;
   stack_t stack = {.ss_sp = memory, .ss_size = ALTERNATE_STACK, .ss_flags = 0};
   sigaltstack(&stack, NULL);
+  pthread_setspecific(alternateStackKey, memory);
 }
 
 ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, bool wantsFrames) {

@@ -156,4 +156,7 @@ __attribute__((constructor)) static void compare_with_standard_library(void) {
 bool ce_has_own_hasher(void);
 bool ce_has_own_hasher(void) { return isFaithful; }
 
+#else
+bool ce_has_own_hasher(void);
+bool ce_has_own_hasher(void) { return false; }
 #endif

@@ -6,7 +6,7 @@
 #include "frames.h"
 #include <stdio.h>
 
-#if defined(__GLIBC__)
+#if defined(__GLIBC__) || defined(__APPLE__)
 #include <dlfcn.h>
 #include <errno.h>
 #include <string.h>
@@ -19,8 +19,18 @@
 
 static uintptr_t reporter = 0;
 
+static uintptr_t functionOf(struct _Unwind_Context *frame) {
+#if defined(__APPLE__)
+  // Apple's linker gives neighbouring functions a single unwind region if their frames are alike.
+  Dl_info info;
+  return dladdr((void *)(_Unwind_GetIP(frame) - 1), &info) == 0 ? 0 : (uintptr_t)info.dli_saddr;
+#else
+  return _Unwind_GetRegionStart(frame);
+#endif
+}
+
 static _Unwind_Reason_Code findReporter(struct _Unwind_Context *frame, void *isFound) {
-  if (_Unwind_GetRegionStart(frame) != reporter) return _URC_NO_REASON;
+  if (functionOf(frame) != reporter) return _URC_NO_REASON;
   *(bool *)isFound = true;
   return _URC_END_OF_STACK;
 }
@@ -123,13 +133,31 @@ void ce_release_trap_messages(bool prints) {
   funlockfile(filter);
 }
 
+// The stream names the descriptor of `stderr`, for a specification that asks for fileno(stderr).
+#if defined(__APPLE__)
+static int writeToFilter(void *cookie, const char *bytes, int count) {
+  return (int)writeFiltered(cookie, bytes, (size_t)count);
+}
+
+static FILE *openFilter(void) {
+  FILE *stream = funopen(NULL, NULL, writeToFilter, NULL, NULL);
+  if (stream != NULL) stream->_file = STDERR_FILENO;
+  return stream;
+}
+#else
+static FILE *openFilter(void) {
+  FILE *stream = fopencookie(NULL, "w", (cookie_io_functions_t){.write = writeFiltered});
+  if (stream != NULL) stream->_fileno = STDERR_FILENO;
+  return stream;
+}
+#endif
+
 void ce_silence_trials(void) {
   reporter = (uintptr_t)dlsym(RTLD_DEFAULT, "swift_reportError");
   if (reporter == 0) return;
-  filter = fopencookie(NULL, "w", (cookie_io_functions_t){.write = writeFiltered});
+  filter = openFilter();
   if (filter == NULL) return;
   setvbuf(filter, NULL, _IONBF, 0);
-  filter->_fileno = STDERR_FILENO;  // for a specification that asks for fileno(stderr)
   stderr = filter;
 }
 

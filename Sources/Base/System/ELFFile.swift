@@ -2,16 +2,10 @@
 ///
 /// The file may be damaged, so every read checks its bounds. The bytes are not copied, so a value must not outlive them.
 package struct ELFFile {
-  struct Symbol {
-    /// The offset of the name in the file.
-    var name: Int
-    var address: Int
-    fileprivate var entry: Int
-  }
-
   private struct Section {
     var type: Int
     var flags: Int
+    var address: Int
     var bytes: Range<Int>
     /// The index of the section that holds this section's strings.
     var link: Int
@@ -24,9 +18,11 @@ package struct ELFFile {
   /// The section types `SHT_SYMTAB` and `SHT_DYNAMIC`.
   private static let symbolSection: Int = 2
   private static let dynamicSection: Int = 6
-  /// The section flag `SHF_WRITE`.
+  /// The section flags `SHF_WRITE` and `SHF_TLS`.
   private static let writableFlag: Int = 1
-  /// The symbol type `STT_OBJECT`.
+  private static let threadLocalFlag: Int = 0x400
+  /// The symbol types `STT_NOTYPE` and `STT_OBJECT`.
+  private static let untypedSymbol: Int = 0
   private static let objectSymbol: Int = 1
   /// The file type `ET_EXEC`, of an executable that is not position-independent.
   private static let fixedExecutable: Int = 2
@@ -50,21 +46,26 @@ package struct ELFFile {
   }
 
   /// Includes the local symbols, and visits them in file order.
-  func forEachSymbol(_ body: (Symbol) -> Void) {
+  func forEachSymbol(_ body: (FileSymbol) -> Void) {
     guard let (table, strings) = section(ofType: Self.symbolSection) else { return }
     for entry in stride(from: table.lowerBound, to: table.upperBound, by: Self.symbolSize) {
       guard let name = number(at: entry, size: 4), let address = number(at: entry + 8, size: 8) else { continue }
-      body(Symbol(name: strings.lowerBound + name, address: address, entry: entry))
+      body(FileSymbol(name: strings.lowerBound + name, address: address, extent: extent(ofEntry: entry, at: address)))
     }
   }
 
-  /// The size of a symbol that is a writable variable, or nil for any other symbol.
-  func size(ofVariable symbol: Symbol) -> Int? {
-    guard let info = number(at: symbol.entry + 4, size: 1), info & 0xF == Self.objectSymbol,
-      let index = number(at: symbol.entry + 6, size: 2), index < sections.count,
-      let flags = sections[index]?.flags, flags & Self.writableFlag != 0
+  /// Returns nil unless the symbol is a writable variable.
+  private func extent(ofEntry entry: Int, at address: Int) -> FileSymbol.Extent? {
+    guard let index = number(at: entry + 6, size: 2), index < sections.count, let section = sections[index],
+      section.flags & (Self.writableFlag | Self.threadLocalFlag) == Self.writableFlag
     else { return nil }
-    return number(at: symbol.entry + 16, size: 8)
+
+    let end = section.address + section.bytes.count
+    return switch number(at: entry + 4, size: 1).map({ $0 & 0xF }) {
+    case Self.objectSymbol: number(at: entry + 16, size: 8).map { .size($0) }
+    case Self.untypedSymbol where (section.address..<end).contains(address): .untilNextSymbol(limit: end)
+    default: nil
+    }
   }
 
   package var librarySearchPath: [String] {
@@ -92,19 +93,13 @@ package struct ELFFile {
   private func section(at header: Int) -> Section? {
     guard let type = number(at: header + 4, size: 4),
       let flags = number(at: header + 8, size: 8),
+      let address = number(at: header + 16, size: 8),
       let offset = number(at: header + 24, size: 8),
       let size = number(at: header + 32, size: 8),
       let link = number(at: header + 40, size: 4)
     else { return nil }
-    return Section(type: type, flags: flags, bytes: offset..<(offset + size), link: link)
+    return Section(type: type, flags: flags, address: address, bytes: offset..<(offset + size), link: link)
   }
 
-  /// Reads an unsigned number. Returns nil outside the file, or if the number is so large that a sum could overflow.
-  private func number(at offset: Int, size: Int) -> Int? {
-    guard offset + size <= bytes.count else { return nil }
-    var value: UInt64 = 0
-    memcpy(&value, bytes.baseAddress! + offset, size)
-    value = UInt64(littleEndian: value)
-    return value < 1 << 48 ? Int(value) : nil
-  }
+  private func number(at offset: Int, size: Int) -> Int? { FileBytes(bytes).number(at: offset, size: size) }
 }

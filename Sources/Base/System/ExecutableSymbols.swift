@@ -1,10 +1,25 @@
+/// An entry of an executable's symbol table.
+struct FileSymbol {
+  enum Extent {
+    case size(Int)
+    /// The file records no size, as is always so in Mach-O. The limit is the end of the section.
+    case untilNextSymbol(limit: Int)
+  }
+
+  /// The offset of the name in the file.
+  var name: Int
+  var address: Int
+  /// Nil unless the symbol is a writable variable.
+  var extent: Extent?
+}
+
 /// The function and variable symbols of a 64-bit executable, including the local ones.
 ///
 /// It reads ELF files on Linux, and Mach-O files on macOS.
 package struct ExecutableSymbols {
   /// The symbols in file order, with their addresses in memory.
   package private(set) var all: [(name: String, address: UInt64)] = []
-  /// The variables of an ELF file, if they were asked for.
+  /// The writable variables, if they were asked for. In a Mach-O file, a size includes the padding after the variable.
   package private(set) var variables: [(name: String, address: UInt64, size: Int)] = []
   private let file: [UInt8]
 
@@ -13,56 +28,46 @@ package struct ExecutableSymbols {
   /// - Parameters:
   ///   - headers: The address from `OwnExecutable.headers`, which is needed because an executable can be loaded
   ///     anywhere.
-  ///   - onlyVariables: Whether to read `variables` instead of `all`. Mach-O files do not record their sizes, so the
-  ///     result is nil for those.
+  ///   - onlyVariables: Whether to read `variables` instead of `all`.
   package init?(_ file: [UInt8], headers: UInt64, onlyVariables: Bool = false) {
     self.file = file
-    let isELF = file.withUnsafeBytes { bytes in
-      guard let elf = ELFFile(bytes) else { return false }
-      read(elf, headers, onlyVariables: onlyVariables)
-      return true
+    var symbols: [FileSymbol] = []
+    func add(_ symbol: FileSymbol) { if !onlyVariables || symbol.extent != nil { symbols.append(symbol) } }
+
+    let loadOffset = file.withUnsafeBytes { bytes -> UInt64? in
+      if let elf = ELFFile(bytes) {
+        elf.forEachSymbol(add)
+        return elf.loadOffset(headers: headers)
+      }
+      let machO = MachOFile(bytes)
+      machO?.forEachSymbol(add)
+      return machO?.loadOffset(header: headers)
     }
-    if isELF { return }
-    guard number(0, 4) == 0xFEED_FACF, !onlyVariables else { return nil }
-    readMachO(headers)
+    guard let loadOffset else { return nil }
+
+    if onlyVariables {
+      addVariables(symbols, loadOffset)
+      return
+    }
+    for symbol in symbols where symbol.address > 0 {
+      if let name = text(at: symbol.name) { all.append((name, UInt64(symbol.address) &+ loadOffset)) }
+    }
   }
 
-  private mutating func read(_ elf: ELFFile, _ headers: UInt64, onlyVariables: Bool) {
-    let distance = elf.loadOffset(headers: headers)
-    elf.forEachSymbol { symbol in
-      if !onlyVariables {
-        add(nameAt: symbol.name, symbol.address, distance)
-      } else if let size = elf.size(ofVariable: symbol), let name = text(at: symbol.name) {
-        variables.append((name, UInt64(symbol.address) &+ distance, size))
-      }
-    }
-  }
+  private mutating func addVariables(_ symbols: [FileSymbol], _ loadOffset: UInt64) {
+    let starts = symbols.map(\.address).sorted()
+    let nextStarts = Dictionary(zip(starts, starts.dropFirst()), uniquingKeysWith: max)
 
-  private mutating func readMachO(_ header: UInt64) {
-    var command = 32
-    var distance = UInt64(0)
-    for _ in 0..<number(16, 4) {
-      // LC_SEGMENT_64: the segment at file offset 0 starts with the header, so it gives the load offset.
-      if number(command, 4) == 0x19, number(command + 40, 8) == 0, number(command + 48, 8) > 0 {
-        distance = header &- UInt64(number(command + 24, 8))
-      }
-      if number(command, 4) == 2 {  // LC_SYMTAB, which follows the segments
-        let start = number(command + 8, 4)
-        let count = number(command + 12, 4)
-        let strings = number(command + 16, 4)
-        // Take only symbols that are defined in a section and are not debugging entries. Each name begins with an
-        // underscore.
-        for entry in stride(from: start, to: start + 16 * count, by: 16) where number(entry + 4, 1) & 0xEE == 0x0E {
-          let name = strings + number(entry, 4)
-          add(nameAt: number(name, 1) == 0x5F ? name + 1 : name, number(entry + 8, 8), distance)
+    for symbol in symbols {
+      guard let extent = symbol.extent, let name = text(at: symbol.name) else { continue }
+      let next = nextStarts[symbol.address].flatMap { $0 > symbol.address ? $0 : nil }
+      let size =
+        switch extent {
+        case .size(let size): size
+        case .untilNextSymbol(let limit): min(next ?? limit, limit) - symbol.address
         }
-      }
-      command += number(command + 4, 4)
+      variables.append((name, UInt64(symbol.address) &+ loadOffset, size))
     }
-  }
-
-  private mutating func add(nameAt name: Int, _ address: Int, _ distance: UInt64) {
-    if address > 0, let text = text(at: name) { all.append((text, UInt64(address) &+ distance)) }
   }
 
   private func text(at name: Int) -> String? {
@@ -85,15 +90,5 @@ package struct ExecutableSymbols {
     guard name.count >= 2, file[start] == UInt8(ascii: "$") else { return false }
     guard file[start + 1] == UInt8(ascii: "x") || file[start + 1] == UInt8(ascii: "d") else { return false }
     return name.count == 2 || file[start + 2] == UInt8(ascii: ".")
-  }
-
-  /// A little-endian number, or 0 if it is beyond the end of the file.
-  private func number(_ offset: Int, _ size: Int) -> Int {
-    assert(size <= MemoryLayout<Int>.size)
-    guard offset >= 0, offset + size <= file.count else { return 0 }
-
-    var number = 0
-    file.withUnsafeBytes { _ = memcpy(&number, $0.baseAddress! + offset, size) }
-    return Int(littleEndian: number)
   }
 }

@@ -38,16 +38,8 @@ package struct SystemThread {
     self.thread = made
   }
 
-  /// Runs a function with as much stack as a new thread gets. With glibc, the calling thread has that much already.
+  /// Runs a function on a new thread, and waits for it. The caller's own stack may be small.
   package static func withLargeStack<Result>(_ body: () -> Result) -> Result {
-    #if canImport(Glibc)
-      return body()
-    #else
-      return waiting(for: body)
-    #endif
-  }
-
-  package static func waiting<Result>(for body: () -> Result) -> Result {
     var result: Result?
     withoutActuallyEscaping(body) { body in SystemThread { result = body() }.join() }
     return result!

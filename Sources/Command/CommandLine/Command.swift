@@ -66,7 +66,9 @@ struct Command: AsyncParsableCommand {
 }
 
 package enum Main {
-  package static func main() async {
+  package static func main() async { await withTaskExecutorPreference(.largeStacks) { await runAndExit() } }
+
+  private static func runAndExit() async {
     let isDistributed = CommandLine.arguments.prefix { $0 != "--" }.contains("--distributed")
     if isDistributed { Membership.begin() }
     var error = await run()

@@ -60,7 +60,7 @@ package enum ProgressLine {
     if state.model == nil && state.compilations.isEmpty {
       state.clock.take()?.cancel()
     } else if state.clock == nil {
-      state.clock = Task {
+      state.clock = Task(executorPreference: .largeStacks) {
         while (try? await Task.sleep(for: .milliseconds(200))) != nil { Self.state.withLock { draw(&$0) } }
       }
     }

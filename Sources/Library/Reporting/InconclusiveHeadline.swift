@@ -10,6 +10,7 @@ struct InconclusiveHeadline {
       switch (report.isComplete, report.stopReason) {
       case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }:
         "a quantity could not be fully checked"
+      case (_, nil) where lacksTest: "a test that the verdict needs cannot run on this system"
       case (_, nil) where report.hasAnyMessages:
         "some properties could not be decided for an unbounded number of messages"
       case (true, nil): "not everything was checked"
@@ -22,6 +23,8 @@ struct InconclusiveHeadline {
     let wasNothingExplored = report.stopReason == .constraint
     return "inconclusive: \(reason)\(failure)\(wasNothingExplored ? "" : "; \(nothingWrong)")"
   }
+
+  private var lacksTest: Bool { report.facts.unfinishedWork.contains { $0.reason == .unavailable } }
 
   private var nothingWrong: String {
     if let suspicion = report.facts.networkSets?.suspicion {

@@ -65,7 +65,7 @@ final class Comparisons: @unchecked Sendable {
     entry.subject = comparison.identity
     let before = entries.dropLast(Machine.processors - 1).last
     entries.append(entry)
-    entry.task = Task {
+    entry.task = Task(executorPreference: .largeStacks) { [self] in
       await before?.wait()
       guard !Task.isCancelled, Interrupts.count == 0 else { return }
       let outcome = await outcome(of: comparison)

@@ -30,7 +30,7 @@ struct ExplorerServer: Sendable {
   func run(port: UInt16, ready: (String) -> Void) async throws {
     let server = HTTPServer(address: try .inet(ip4: "127.0.0.1", port: port), timeout: 120, logger: .disabled)
     await server.appendRoute("*") { request in await respond(to: request) }
-    let work = Task { try await server.run() }
+    let work = Task(executorPreference: .largeStacks) { try await server.run() }
     do {
       try await server.waitUntilListening(timeout: 5)
     } catch {

@@ -73,7 +73,8 @@ final class AnySizeProof {
         let isSuspect = chosen.model.expectation != "holds" || first.resemblesFailingModel
 
         // Compile the other sizes while this thread compares the formulas with the sample.
-        let compilation = Task { [small = system.ladder.prefix(2).map { configuration(at: $0, .unoptimized) }] in
+        let compilation = Task(executorPreference: .largeStacks) {
+          [small = system.ladder.prefix(2).map { configuration(at: $0, .unoptimized) }] in
           for configure in small { _ = try await configure() }
         }
         defer { compilation.cancel() }

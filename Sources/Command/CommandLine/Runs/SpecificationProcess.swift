@@ -59,7 +59,7 @@ struct SpecificationProcess: Sendable {
     do {
       result = try await child.converse(input: frame) { piped in
         let process = piped.process.id
-        let killer = Task { try await transcript.kill(process, after: deadline) }
+        let killer = Task(executorPreference: .largeStacks) { try await transcript.kill(process, after: deadline) }
         defer { killer.cancel() }
         do {
           try piped.forEachEvent(key: request.key) { transcript.receive($0, progress) }

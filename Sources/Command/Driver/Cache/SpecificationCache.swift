@@ -57,7 +57,7 @@ final class SpecificationCache: @unchecked Sendable {
       if let toolchainIdentity { return toolchainIdentity }
 
       let digest = ContentDigest.of(toolchain.programInputs, rememberedIn: current)
-      let identity = "\(toolchain.compilerIdentity)\ndistcheck \(digest)"
+      let identity = "\(toolchain.identity)\ndistcheck \(digest)"
       toolchainIdentity = identity
       return identity
     }

@@ -83,8 +83,19 @@ package struct Build: Hashable, Sendable {
       + Self.disabledPasses + Platform.nativeProcessorFlags
   }
 
+  /// Whether to pass the private flags that only save time. A later compiler may reject them. Only the compiler that
+  /// has built distcheck can compile specifications, so its version is known here.
+  static var savesTime: Bool {
+    #if compiler(>=6.4)
+      false
+    #else
+      true
+    #endif
+  }
+
   /// Flags that only shorten the compilation.
   private func timeSavers(in dialect: Dialect) -> [String] {
+    guard Self.savesTime else { return [] }
     let checksOfCompiler: [String] = ["-Xfrontend", "-sil-verify-none", "-Xfrontend", "-disable-llvm-verify"]
     guard kind != .unoptimized, kind != .reference else { return checksOfCompiler }
 
@@ -97,10 +108,14 @@ package struct Build: Hashable, Sendable {
         "compute-escape-effects",
       ]
     }
-    return checksOfCompiler + passes.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
+    return checksOfCompiler + Self.flags(disabling: passes)
   }
 
   static let optimizerFlags: [String] = ["-O", "-Xllvm", "-sil-fso-disable-arg-explosion"]
-  static let disabledPasses: [String] =
-    ["redundant-load-elimination", "dead-store-elimination"].flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
+  package static let faultyPasses: [String] = ["redundant-load-elimination", "dead-store-elimination"]
+  static let disabledPasses: [String] = flags(disabling: faultyPasses)
+
+  static func flags(disabling passes: [String]) -> [String] {
+    passes.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
+  }
 }

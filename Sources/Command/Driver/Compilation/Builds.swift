@@ -96,7 +96,7 @@ package final class Builds: Sendable {
     while true {
       try Task.checkCancellation()
       let task = state.withLock { state in
-        let task = state.tasks[build] ?? Task { await make(build, role: role) }
+        let task = state.tasks[build] ?? Task(executorPreference: .largeStacks) { await self.make(build, role: role) }
         state.tasks[build] = task
         return task
       }

@@ -63,7 +63,7 @@ extension SpecificationCompiler {
       main(distinct) + dialect.declarations(for: texts) + CapacityProbe.declarations, to: GeneratedSource.mainName)
     let paths = try file.sources.map { try work.write($0.source, to: $0.name) }
     let overlay = try overlayArguments(for: texts, at: paths, in: work)
-    let arguments = await frontendArguments(["-typecheck", generated]) + overlay + paths
+    let arguments = frontendArguments(["-typecheck", generated]) + overlay + paths
     return probe.answers(after: try await run(toolchain.compiler, arguments, in: work))
   }
 }

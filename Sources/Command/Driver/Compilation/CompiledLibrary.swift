@@ -14,6 +14,7 @@ package struct CompiledLibrary: Sendable {
   /// each file would access the disk.
   private let objects: [String]
   private let archive: String
+  let sdk: SDK?
 
   /// The modules that a specification can import: `DistCheckSwift`, and those that it depends on, directly or not.
   static let moduleNames: [String] =
@@ -48,9 +49,13 @@ package struct CompiledLibrary: Sendable {
     }
     self.modules = modules
     self.headers = headers
+    sdk = try SDK.choose()
   }
 
-  package var compilerFlags: [String] { ["-I", modules.path, "-I", headers.path] + Platform.compilerFlags }
+  package var compilerFlags: [String] { ["-I", modules.path, "-I", headers.path] + systemFlags }
+
+  /// The target and the SDK, which a run of the compiler needs even if it only links.
+  var systemFlags: [String] { Platform.compilerFlags + (sdk?.flags ?? []) }
 
   /// The objects go directly to the linker. Passing them as compiler inputs would make linking nearly twice as slow.
   var linkerFlags: [String] { objects.isEmpty ? Platform.linkerFlags(wholeArchive: archive) : objects }

@@ -49,6 +49,24 @@ package struct CompilerFeature: Sendable {
     return ErrorLocation.all(in: checked).subtracting(ErrorLocation.all(in: output)).count == guards.count
   }
 
+  /// The optimiser's faulty passes are really turned off. The compiler ignores the name of a pass that it does not know.
+  package static let disabledPasses: CompilerFeature = CompilerFeature(
+    "disabled passes", loss: "optimised code could be wrong, and a specification cannot import the modules of a package"
+  ) {
+    let toolchain = try Toolchain.shared.get()
+    return try await canDisable(Build.faultyPasses, in: toolchain.compiler, flags: toolchain.library.systemFlags)
+  }
+
+  package static func canDisable(_ passes: [String], in compiler: URL, flags: [String] = []) async throws -> Bool {
+    let file = try PrivateFolder.write("public func nothing() {}", to: "passes.swift")
+    let arguments =
+      ["-frontend", "-emit-sil", "-O", "-parse-stdlib", "-parse-as-library", file.path]
+      + flags + ["-Xllvm", "-sil-print-pass-name"] + Build.flags(disabling: passes)
+    let result = try await ChildProcess(compiler.path, arguments, role: .disposable).run()
+    let disabled = (result.output + result.errors).split(separator: "\n").filter { $0.contains("(Disabled)") }
+    return result.isSuccess && passes.allSatisfy { pass in disabled.contains { $0.contains("(\(pass))") } }
+  }
+
   /// SwiftPM has its native build system, and writes a plan that `BuildPlan` understands.
   package static let buildPlan: CompilerFeature = CompilerFeature(
     "build plan", loss: "a specification cannot import the modules of a package"

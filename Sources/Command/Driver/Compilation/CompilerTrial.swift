@@ -62,7 +62,8 @@ package struct CompilerTrial: Sendable {
 
   private func memo(about subjects: [String]) -> CacheMemo? {
     let tools = [Installation.executable, toolchain.compilerIdentity, toolchain.companion("clang")?.path ?? ""]
-    return (try? SpecificationCache.shared.get()).map { CacheMemo(about: tools + subjects, in: $0.folder) }
+    let sdk = toolchain.library.sdk.map { [$0.identity] } ?? []
+    return (try? SpecificationCache.shared.get()).map { CacheMemo(about: tools + sdk + subjects, in: $0.folder) }
   }
 
   /// This is nil until `settle` has been called for this compiler.
@@ -149,6 +150,13 @@ package struct CompilerTrial: Sendable {
       }
       lastErrors = result.errors
       return result.isSuccess ? JSON(parsing: result.output) ?? .null : .null
+    }
+
+    if try await !CompilerFeature.disabledPasses.works() {
+      try Task.checkCancellation()
+      failing = CompilerStage.optimization.withDependants
+      guard try await report() != .null else { throw await failure(printing: lastErrors) }
+      return Set(failing)
     }
 
     if toolchain.optimizer != nil {

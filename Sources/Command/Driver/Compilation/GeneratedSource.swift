@@ -199,7 +199,9 @@ enum GeneratedSource {
     var statements = ""
 
     let hasHashTables = file.sources.contains { HashTableUse.occurs(in: $0.source) }
+    var ambientUse: AmbientUse = file.sources.reduce([]) { $0.union(AmbientUse(in: $1.source)) }
     if importsPackage, let modules = try? file.packageBuild.modules(of: SwiftPackage(around: file)) {
+      ambientUse.formUnion(modules.ambientUse)
       statements +=
         "; SpecificationProgram.declare(importedModules: \(modules.names), "
         + "inlinesHashTables: \(modules.hashTables.mayBeInlined), hasOwnHashTables: \(hasHashTables), "
@@ -213,12 +215,11 @@ enum GeneratedSource {
       statements += "; SpecificationProgram.declareEqualityWithoutHash()"
     }
 
-    let clocks: [StaticString] = [
-      " Date(", "(Date(", "Date.now", "ContinuousClock", "SuspendingClock", "DispatchTime", "systemUptime", "gettime",
-      "time(nil",
-    ]
-    if importsPackage || clocks.contains(where: file.mentions) {
-      statements += "; SpecificationProgram.declareClocks()"
+    if importsPackage || ambientUse.contains(.clock) { statements += "; SpecificationProgram.declareClocks()" }
+    if !ambientUse.isEmpty {
+      statements +=
+        "; SpecificationProgram.declare(namesClock: \(ambientUse.contains(.clock)), "
+        + "namesRandomNumbers: \(ambientUse.contains(.randomNumbers)))"
     }
 
     let mayShareState = importsPackage || variables.contains(where: \.mayShareState)

@@ -8,7 +8,7 @@ enum HashTableUse {
   private static let functionsWithOtherLiterals: [StaticString] = ["faults", "FaultBudget", "draw"]
 
   static func occurs(in source: String) -> Bool {
-    var scanner = SourceScanner(source)
+    var scanner = SourceScanner(source, readsInterpolations: true)
     // For each open bracket, whether a colon directly inside it would make it a dictionary.
     var brackets: [Bool] = []
     var previous: SourceScanner.Token?

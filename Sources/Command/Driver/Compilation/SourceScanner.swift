@@ -1,4 +1,4 @@
-/// Splits Swift source into words and punctuation, skipping comments, strings and string interpolations.
+/// Splits Swift source into words and punctuation, skipping comments and strings.
 ///
 /// The scanner does just enough to find declarations, and the compiler has the last word. It makes one pass in linear
 /// time.
@@ -18,8 +18,13 @@ struct SourceScanner {
   /// The end of the latest token.
   private(set) var offset = 0
   private var contexts = [Context.code]
+  private let readsInterpolations: Bool
 
-  init(_ source: String) { bytes = Array(source.utf8) }
+  /// - Parameter readsInterpolations: Whether to return the tokens of the code inside a string too.
+  init(_ source: String, readsInterpolations: Bool = false) {
+    bytes = Array(source.utf8)
+    self.readsInterpolations = readsInterpolations
+  }
 
   func text(_ range: Range<Int>) -> String { String(decoding: bytes[range], as: UTF8.self) }
 
@@ -38,13 +43,14 @@ struct SourceScanner {
         while offset < bytes.count, isWordByte(bytes[offset]) { offset += 1 }
         if offset == first { offset += 1 }
         let byte = bytes[first]
-        if contexts.count == 1 {
-          if !isSpace(byte) { return isWordByte(byte) ? .word(first..<offset) : .sign(byte) }
-        } else if byte == UInt8(ascii: "(") {
-          contexts.append(.code)
-        } else if byte == UInt8(ascii: ")") {
-          contexts.removeLast()
+        let isInString = contexts.count > 1
+        if isInString && byte == UInt8(ascii: "(") { contexts.append(.code) }
+        if isInString && byte == UInt8(ascii: ")") { contexts.removeLast() }
+        // The parenthesis that ends an interpolation belongs to the string.
+        guard case .code = contexts[contexts.count - 1], readsInterpolations || !isInString, !isSpace(byte) else {
+          continue
         }
+        return isWordByte(byte) ? .word(first..<offset) : .sign(byte)
       }
     }
     return nil

@@ -13,7 +13,9 @@ struct SourceTokens {
   private(set) var partners: [Int: Int] = [:]
   private let lineStarts: [Int]
 
-  init(_ source: String) {
+  init(_ source: String) { self.init(source, readsInterpolations: false) }
+
+  init(_ source: String, readsInterpolations: Bool) {
     var starts: [Int] = [0]
     var offset = 0
     for byte in source.utf8 {
@@ -22,7 +24,7 @@ struct SourceTokens {
     }
     lineStarts = starts
 
-    var scanner = SourceScanner(source)
+    var scanner = SourceScanner(source, readsInterpolations: readsInterpolations)
     var openers: [Int] = []
     while let scanned = scanner.next() {
       var token =

@@ -82,7 +82,8 @@ extension SpecificationCompiler {
   }
 
   func link(_ objects: [String], in work: WorkFolder) async throws -> Bool {
-    let arguments = objects + modules.linkArguments + linkArguments() + ["-o", work.program.path]
+    let arguments =
+      objects + modules.linkArguments + linkArguments() + toolchain.library.systemFlags + ["-o", work.program.path]
     return try await run(toolchain.compiler, arguments, in: work).isSuccess
   }
 

@@ -91,7 +91,9 @@ struct SpecificationCompiler: Sendable {
   func make(_ build: Build) async -> Outcome {
     do {
       if package != nil {
-        try await CompilerTrial(toolchain).require(.buildPlan)
+        for feature in [CompilerFeature.buildPlan, .disabledPasses] {
+          try await CompilerTrial(toolchain).require(feature)
+        }
         await onOwnThread { _ = modules }
       }
       _ = try file.packageBuild.modules(of: package)
@@ -266,8 +268,8 @@ struct SpecificationCompiler: Sendable {
 
   private var moduleCacheArguments: [String] { cache.moduleCache.map { ["-module-cache-path", $0.path] } ?? [] }
 
-  func frontendArguments(_ arguments: [String]) async -> [String] {
-    await ["-frontend"] + toolchain.frontendFlags + arguments + ["-swift-version", "6", "-parse-as-library"]
+  func frontendArguments(_ arguments: [String]) -> [String] {
+    ["-frontend"] + toolchain.frontendFlags + arguments + ["-swift-version", "6", "-parse-as-library"]
       + moduleArguments
   }
 
@@ -275,7 +277,9 @@ struct SpecificationCompiler: Sendable {
 
   /// The frontend's arguments that limit the type checker's work, so that it reports mistakes quickly. The programs in
   /// Examples need less than a tenth of this limit.
-  var typeCheckerLimit: [String] { hasPrograms && limitsTypeChecker ? ["-solver-scope-threshold=10000"] : [] }
+  var typeCheckerLimit: [String] {
+    hasPrograms && limitsTypeChecker && Build.savesTime ? ["-solver-scope-threshold=10000"] : []
+  }
 
   /// - Parameter texts: What to compile in place of the file's sources.
   func compile(_ build: Build, main: String, texts: [String]? = nil, in work: WorkFolder, _ diagnostics: inout String)
@@ -389,7 +393,7 @@ struct SpecificationCompiler: Sendable {
       (path: $0.path, compiled: try work.write($1.text, to: $0.name))
     }
     let overlay = try overlayArguments(for: versions.map(\.text), at: sources.map(\.compiled), in: work)
-    let arguments = await frontendArguments(["-typecheck", generated]) + overlay + sources.map(\.compiled)
+    let arguments = frontendArguments(["-typecheck", generated]) + overlay + sources.map(\.compiled)
     let output = withOriginalNames(try await run(toolchain.compiler, arguments, in: work).errors)
     let errors = zip(versions, sources).map { $0.errors(in: output, path: $1.compiled) }.joined()
     return Diagnostics.filter(errors, sources: sources, generated: generated)
@@ -440,7 +444,9 @@ struct SpecificationCompiler: Sendable {
     if let library = cache.program(for: sharedLibraryInputs) { return library }
     let work = try cache.workFolder()
     // The compiler needs at least one source file.
-    let input = [try work.write("", to: "Empty.swift"), "-module-name", "Empty"] + moduleCacheArguments
+    let input =
+      [try work.write("", to: "Empty.swift"), "-module-name", "Empty"] + moduleCacheArguments
+      + toolchain.library.systemFlags
     let arguments = ["-emit-library", "-Xlinker", "--strip-all", "-o", work.program.path] + input + linkArguments()
 
     // Linking succeeds even with the wrong toolchain, so check for a mismatch. Otherwise the result would load that

@@ -40,6 +40,9 @@ package struct Toolchain: Sendable {
   /// cache also checks a program's `SwiftRuntime`.
   var compilerIdentity: String { compiler.resolvingSymlinksInPath().path }
 
+  /// The compiler and the SDK, as a part of a cache key.
+  var identity: String { ([compilerIdentity] + [library.sdk?.identity].compactMap(\.self)).joined(separator: "\n") }
+
   /// The compiler's version, such as `Swift version 6.3.1 (swift-6.3.1-RELEASE)`. Nil if the compiler does not report
   /// it.
   package var version: String? { get async { Self.version(in: await versionText) } }
@@ -71,24 +74,14 @@ package struct Toolchain: Sendable {
       + "put the toolchain that built distcheck first on PATH, or build distcheck again with ./install"
   }
 
-  /// The flags that swiftc would add, for running its frontend directly.
-  var frontendFlags: [String] { get async { await sdkFlags + macroFlags } }
-
-  /// The flags that locate the toolchain's own macros, such as `@TaskLocal`.
-  private var macroFlags: [String] {
+  /// The flags that swiftc would add, for running its frontend directly. They locate the toolchain's own macros, such
+  /// as `@TaskLocal`.
+  var frontendFlags: [String] {
     guard let frontend = companion("swift-frontend") else { return [] }
     let host = frontend.deletingLastPathComponent().deletingLastPathComponent().path + "/lib/swift/host"
     let servers: [String] = ["so", "dylib"].map { "\(host)/libSwiftInProcPluginServer.\($0)" }
     guard let server = servers.first(where: FileManager.default.fileExists) else { return [] }
     return ["-in-process-plugin-server-path", server, "-plugin-path", "\(host)/plugins"]
-  }
-
-  var sdkFlags: [String] {
-    get async {
-      guard let finder = Platform.sdkFinder, let result = try? await ChildProcess(finder, ["--show-sdk-path"]).run()
-      else { return [] }
-      return ["-sdk", result.output.trimmingCharacters(in: .newlines)]
-    }
   }
 
   package static func find(_ name: String) -> URL? {

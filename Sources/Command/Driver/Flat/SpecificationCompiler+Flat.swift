@@ -27,7 +27,7 @@ extension SpecificationCompiler {
   {
     let referenceWork = try cache.workFolder()
     let main = self.main(build) + declarations
-    let reference = Task { () -> (Result<Void, any Error>, String) in
+    let reference = Task(executorPreference: .largeStacks) { () -> (Result<Void, any Error>, String) in
       var unoptimized = build
       unoptimized.kind = .reference
       var diagnostics = ""

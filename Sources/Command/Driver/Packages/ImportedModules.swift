@@ -15,6 +15,7 @@ struct ImportedModules: Sendable {
   private(set) var digest: String = ""
   private(set) var names: [String] = []
   private(set) var hashTables: ImportedHashTables = ImportedHashTables()
+  private(set) var ambientUse: AmbientUse = []
   private var products: [String] = []
 
   var isEmpty: Bool { products.isEmpty }
@@ -45,6 +46,10 @@ struct ImportedModules: Sendable {
       let paths = plan.sources(of: name)
       hashTables.add(module: paths, editable: ownSources)
       for path in paths { pathsByFileID["\(name)/\(path.split(separator: "/").last ?? "")"] = path }
+    }
+
+    for text in names.flatMap(plan.sources).compactMap(FileManager.default.contents) {
+      ambientUse.formUnion(AmbientUse(in: String(decoding: text, as: UTF8.self)))
     }
 
     compilerFlags = package.imports.flatMap(plan.importFlags)

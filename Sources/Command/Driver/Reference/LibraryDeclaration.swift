@@ -52,7 +52,7 @@ extension LibraryDeclaration {
     _ modules: [String], _ toolchain: Toolchain, _ cache: SpecificationCache
   ) async throws -> [LibraryDeclaration] {
     let folder = try PrivateFolder.make()
-    var flags = await toolchain.sdkFlags + toolchain.library.compilerFlags
+    var flags = toolchain.library.compilerFlags
     flags += ["-skip-synthesized-members", "-output-dir", folder.path]
     if let moduleCache = cache.moduleCache { flags += ["-module-cache-path", moduleCache.path] }
 

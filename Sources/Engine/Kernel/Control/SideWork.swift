@@ -9,6 +9,8 @@ package enum SideWork: String, Sendable {
   case clock
   case bitFields
   case sharedState
+  /// Initialising the global and static variables again, which the two tests around it need.
+  case globalVariables
   case iterationOrder
   case hashValues
   case flatCode
@@ -34,12 +36,23 @@ package enum SideWork: String, Sendable {
     case .clock: "the test for dependence on the clock"
     case .bitFields: "the test for bit fields"
     case .sharedState: "the test for variables outside the state"
+    case .globalVariables: "the test of global and static variables"
     case .iterationOrder: "the test of iteration orders"
     case .hashValues: "the test for dependence on hash values"
     case .flatCode: "the comparison with Swift's own collections"
     case .sharedLinks: "the search for a request and a reply on one link"
     case .growth: "the search for a field that grows"
     case .size, .requestedSize: "the analysis of the size"
+    }
+  }
+
+  /// What the user can do if the work is unavailable.
+  fileprivate var remedy: String? {
+    switch self {
+    case .clock: "remove the code that reads the clock, or check on Linux"
+    case .randomNumbers: "remove the code that draws random numbers or makes a UUID, or check on Linux"
+    case .globalVariables: "it needs the symbols of the compiled specification, so do not strip them"
+    default: nil
     }
   }
 
@@ -53,13 +66,16 @@ package enum SideWork: String, Sendable {
       self.reason = reason
     }
 
+    /// Whether a result without a violation is inconclusive because of this.
+    package var withdrawsVerdict: Bool { work.guardsVerdict && (reason == .unavailable || reason.stopReason != nil) }
+
     package var note: String {
       switch reason {
       case .share: "\(work.title) was stopped early, because it had used its share of the time or the memory"
       case .timeout: "\(work.title) was stopped by --timeout"
       case .memory: "\(work.title) was stopped by --memory"
       case .interrupt: "\(work.title) was interrupted"
-      case .unavailable: "\(work.title) cannot run on this system"
+      case .unavailable: "\(work.title) cannot run on this system\(work.remedy.map { "; \($0)" } ?? "")"
       case .inLibrary:
         "only the distcheck command fully tests for dependence on iteration order, hash values and global variables"
       }

@@ -48,7 +48,7 @@ extension [SideWork.Unfinished] {
 }
 
 extension CheckResult {
-  /// Withdraws the verdict if it depends on a hidden input, or if a limit has stopped the test for those.
+  /// Withdraws the verdict if it depends on a hidden input, or if the test for those was stopped or cannot run.
   ///
   /// Only states that do not depend on the timing of threads are tested, so that the verdict is repeatable.
   package mutating func check(_ test: HiddenInputs.Test, within budget: SideBudget) {
@@ -58,7 +58,7 @@ extension CheckResult {
     sample = nil
     facts.unfinishedWork = budget.unfinished
     if found.fault == nil { remarks += found.warnings + (holds ? found.assumptions + found.gaps : []) }
-    guard found.fault != nil || holds && budget.stopReason != nil else { return }
+    guard found.fault != nil || holds && budget.unfinished.contains(where: \.withdrawsVerdict) else { return }
 
     fault = found.fault
     isEngineFault = false

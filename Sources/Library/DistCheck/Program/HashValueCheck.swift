@@ -25,6 +25,7 @@ struct HashValueCheck {
 
   let target: Target
   let system: TransitionSystem
+  let budget: SideBudget
   let limit: EvaluationLimit
 
   /// Applies the seed that the parent process has chosen, if there is one. Call this before anything else.
@@ -46,9 +47,7 @@ struct HashValueCheck {
       // Most uses of a hash value show in the first states, so only a few processes go further.
       let digest = try? digest(seed: seed, stepLimit: seed < 4 ? 1 << 14 : 1 << 10)
       if limit.isReached { return }
-      guard let digest else {
-        return found.assumptions.append((target.model.location, "dependence on `hashValue` was not tested"))
-      }
+      guard let digest else { return budget.note(.init(.hashValues, .unavailable)) }
 
       if let (place, location) = first?.difference(from: digest, of: system) {
         let reason = hasFixedOrder ? Self.reasonDespiteFixedOrder : isCause(first!) ? Self.reason : Self.unknownCause

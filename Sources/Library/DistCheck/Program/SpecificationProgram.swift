@@ -128,6 +128,12 @@ public enum SpecificationProgram {
   /// Declares that the specification's source may read a clock.
   public static func declareClocks() { ProgramTraits.mayReadClock = true }
 
+  /// Declares which inputs the source of the specification or of its imported modules asks the system for.
+  public static func declare(namesClock: Bool, namesRandomNumbers: Bool) {
+    ProgramTraits.namesClock = namesClock
+    ProgramTraits.namesRandomNumbers = namesRandomNumbers
+  }
+
   /// Has no effect.
   public static func declareNoSideEffects() {}
 

@@ -25,7 +25,7 @@ extension Target {
       guard found.fault == nil, scope.isReachable || model.script != nil && !scope.isFailure,
         ProgramTraits.hashSeedCount > 0
       else { return found }
-      budget.run(.hashValues) { HashValueCheck(target: self, system: system, limit: $0).run(&found) }
+      budget.run(.hashValues) { HashValueCheck(target: self, system: system, budget: budget, limit: $0).run(&found) }
       return found
     }
   }
@@ -35,7 +35,7 @@ extension Target {
     model.needsSample(of: system) ? system.sampling() : system
   }
 
-  /// Throws if the model depends on a hidden input, or if a limit stops the test. This is for tasks whose reports have
+  /// Throws if the model depends on a hidden input, or if the test is stopped or cannot run. This is for tasks whose reports have
   /// no place for such an error.
   ///
   /// - Returns: The notes for the task's report.
@@ -53,7 +53,7 @@ extension Target {
       failure.file = fault.location?.companion(of: program.channel.request.path)
       throw failure
     }
-    if let stopped = budget.unfinished.first(where: { $0.work.guardsVerdict && $0.reason.stopReason != nil }) {
+    if let stopped = budget.unfinished.first(where: \.withdrawsVerdict) {
       throw .specification(.inconclusive, stopped.note, model: model)
     }
     return found.notes(budget)

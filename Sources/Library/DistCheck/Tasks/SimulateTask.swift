@@ -82,6 +82,11 @@ struct SimulateTask: ModelTask {
       let found = quantity.name == refuted ? "does not contradict" : "contradicts"
       report.expectation.mismatches.append("the estimate \(found) the expected value of \"\(quantity.name)\"")
     }
+    if report.verdict == .inconclusive {
+      let missing = SideBudget.current.unfinished.filter { $0.reason == .unavailable }.map(\.note)
+      report.notes.removeAll(where: missing.contains)
+      report.expectation.mismatches += missing
+    }
     if report.verdict == .inconclusive && options.checksLiveness {
       let claims = report.quantities.filter { $0.value == nil && !$0.question.claims.isEmpty }.map(\.name)
       let properties = system.properties.filter { $0.kind == .possible || $0.isTemporal && !result.checksLiveness }

@@ -200,9 +200,8 @@ final class HiddenInputCheck {
         "the field \(field) is compared by identity, so its contents, the initialisers of constants and all global "
           + "variables were not tested for dependence on iteration order or on earlier steps",
         at: ProgramTraits.location(ofField: field, in: system.layout))
-    } else if ProgramTraits.hasGlobals && globals == nil {
-      let reason = ProgramTraits.isAlone ? "the program's symbols cannot be read" : "the specification starts threads"
-      assume("global and static variables were not tested, because \(reason)")
+    } else if ProgramTraits.hasGlobals && !ProgramTraits.isAlone {
+      assume("global and static variables were not tested, because the specification starts threads")
     }
   }
 }

@@ -30,7 +30,7 @@ extension Model {
     }
 
     if repeatsUUIDs { found.warnings.append((location, FixedRandomNumbers.sameUUIDs)) }
-    if ProgramTraits.mayReadClock && !FixedClock.isAvailable { budget.note(.init(.clock, .unavailable)) }
+    for work in Self.unavailableTests { budget.note(.init(work, .unavailable)) }
     if ProgramTraits.ownsProcess && ProgramTraits.mayReadClock && ce_has_started_thread() {
       found.assumptions.append(
         (location, "the model starts threads, so `DispatchTime` and their reads of the clock were not tested"))
@@ -40,6 +40,15 @@ extension Model {
         (location, "the file reads the clock to set up a model; the verdict assumes that any starting time would do"))
     }
     return found
+  }
+
+  /// The tests for which the source gives a reason, but which cannot run on this system.
+  private static var unavailableTests: [SideWork] {
+    var missing: [SideWork] = []
+    if ProgramTraits.namesClock && !FixedClock.isAvailable { missing.append(.clock) }
+    if ProgramTraits.namesRandomNumbers && !FixedRandomNumbers.areAvailable { missing.append(.randomNumbers) }
+    if ProgramTraits.hasGlobals && GlobalVariables.recorded == nil { missing.append(.globalVariables) }
+    return missing
   }
 
   private func tests(of system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample?)

@@ -10,6 +10,10 @@ package enum ProgramTraits {
   static var isAlone: Bool { ownsProcess && !ce_has_started_thread() }
   /// Whether the source may read a clock.
   nonisolated(unsafe) package static var mayReadClock: Bool = false
+  /// Whether a source, perhaps of an imported module, names a function that reads a clock, or one that draws random
+  /// numbers.
+  nonisolated(unsafe) package static var namesClock: Bool = false
+  nonisolated(unsafe) package static var namesRandomNumbers: Bool = false
   /// Whether the source may create a `Set` or a `Dictionary`.
   nonisolated(unsafe) package static var hasHashTables: Bool = false
   /// The same without the imported modules. It is set only if there are any.

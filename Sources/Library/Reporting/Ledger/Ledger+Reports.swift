@@ -23,7 +23,7 @@ extension Ledger.Entry {
     }
 
     for unfinished in report.facts.unfinishedWork {
-      let costsVerdict = report.verdict == .inconclusive && unfinished.reason.stopReason != nil
+      let costsVerdict = report.verdict == .inconclusive && unfinished.withdrawsVerdict
       part(.task, unfinished.work.title).close(as: .partlyChecked(costsVerdict ? .stopped : .sideWork))
     }
 

@@ -56,7 +56,7 @@ final class EarlyVerdicts: Sendable {
     let first = Trial(races ? .untilOptimized(runner.firstBuild) : .limited(Patience.briefTime), in: runner)
     let other = Trial(.limited(races ? Patience.hopelessTime : Patience.briefTime), in: runner)
     await withDiscardingTaskGroup { group in
-      let race = Task { [self] in
+      let race = Task(executorPreference: .largeStacks) { [self] in
         guard races else { return }
         _ = try? await runner.builds.program(runner.firstBuild, manner)
         first.overtake()

@@ -30,7 +30,7 @@ struct PreparedFile {
       let willCompare =
         !isAhead && runner.kind != .unoptimized && job.comparison == .firstStates && settings.isEmpty
         && !runner.builds.isCached(runner.firstBuild)
-      work = Task {
+      work = Task(executorPreference: .largeStacks) {
         async let other = willCompare ? try? runner.builds.program(Build(.unoptimized), .background) : nil
         _ = try? await runner.builds.program(runner.firstBuild, manner)
         _ = await other
@@ -41,7 +41,7 @@ struct PreparedFile {
     let races = isAlone && job.goal == .search && settings.isEmpty && Machine.processors > 1
     let early = EarlyVerdicts(job, runner, races: races, manner: manner)
     self.early = early
-    work = Task {
+    work = Task(executorPreference: .largeStacks) {
       await early.run { all in
         guard job.goal == .search, let models = try? job.choose(from: all, runner) else { return [] }
         let searches: [EarlyVerdicts.Search] = models.flatMap { model in
