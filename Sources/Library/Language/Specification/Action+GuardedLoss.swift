@@ -33,12 +33,15 @@ extension Action {
       InstanceLoop<State>.explore(
         source, buffer, first, limit, count: network.of(source).pointee.receiptCount,
         isEnabled: { s, k in
-          let receipt = network.of(s).pointee.receipt(k)
-          guard !receipt.stays, let message = network.of(s).pointee.deliverable(at: receipt.index) else { return false }
+          guard !network.of(s).pointee.isDuplication(k),
+            let message = network.of(s).pointee.deliverable(at: network.of(s).pointee.receipt(k).index)
+          else { return false }
           return loses(network.of(s).pointee) && isAllowed(s.pointee, message)
         },
-        effect: { s, _, k in _ = network.of(s).pointee.receive(k) })
+        effect: { s, _, k in network.of(s).pointee.removeMessage(at: network.of(s).pointee.receipt(k).index) })
     }
+    // Unlike a receipt, a loss removes the message from a `.growing` network too.
+    table.takesMessage = { !network.of($0).pointee.isDuplication($1) }
     table.isOptional = true
   }
 }
