@@ -492,12 +492,32 @@ import Testing
     #expect(try states { Action("Split", splitting: \.links) { _, side in side.count == 1 } } == 5)
   }
 
+  @Test(arguments: [Transport.growing.losing, .unordered.losing, .fifo.losing, .unordered.losing.duplicating])
+  func aLossWhoseGuardIsTrueIsAnOrdinaryLoss(transport: Transport) throws {
+    var start = Faulty()
+    start.network = Network(transport)
+    for message in 1...3 { start.network.send(Note(number: message)) }
+    func counts(@ActionsBuilder<Faulty> _ actions: @escaping () -> Actions<Faulty>) throws -> [Int] {
+      let result = try check(Machine(start, steps: actions))
+      return [result.distinctStates, result.generatedStates]
+    }
+
+    let plain = try counts { Action("Lose", losing: \.network) }
+    #expect(plain[0] > 1)
+    #expect(try counts { Action("Lose", losing: \.network) { _, _ in true } } == plain)
+    #expect(try counts { Action("Lose", losing: \.network, above: 0) { _, _ in true } } == plain)
+  }
+
   @Test func onlyTheResultOfMinAndMaxHasToBeInRange() throws {
     let limit: Bounded<0, 3> = 3
+    let number: Int = 3
     let machine = Machine(Holder<Bounded<0, 3>>(field: 2)) {
       Action("Down") { s in s.field = max(0, s.field - 1) }
       Action("Up") { s in s.field = min(limit, s.field + 1) }
       Action("Leap") { s in s.field = min(s.field + 2, limit) }
+      Action("Cap") { s in s.field = min(number, s.field + 1) }
+      Action("Clamp") { s in s.field = min(max(s.field - 1, 0), 3) }
+      Action("Stay") { s in if s.field < max(number + 4, 1) { s.field = min(s.field, 5) } }
     }
     let result = try check(machine)
     #expect(result.holds && result.distinctStates == 4)

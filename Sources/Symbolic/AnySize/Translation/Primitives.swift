@@ -241,7 +241,12 @@ struct Primitives {
         return try choose(call[0].term, call[1].term)
       }
       add("\(name)(_:_:)") { call in
-        let result = try choose(call[0].term, call[1].term)
+        let numbers = try [call[0], call[1]].map { operand in
+          guard case .record = operand else { return try operand.term }
+          guard try operand.isPresent == .yes else { throw call.refusal }
+          return try operand["some"].term
+        }
+        let result = choose(numbers[0], numbers[1])
         let range = try call.machine.types.shape(of: SwiftType(name: "Bounded", arguments: call.types)).sort!
         call.machine.fail(if: !range.contains(result))
         return .scalar(result)
