@@ -75,7 +75,7 @@ import Testing
   }
 
   #if os(Linux)
-    @Test func thePartsLinkToTheSameProgram() async throws {
+    @Test(.needs(.linux)) func thePartsLinkToTheSameProgram() async throws {
       let compiler = try #require(Toolchain.find("swiftc"))
       let clang = compiler.resolvingSymlinksInPath().deletingLastPathComponent().appending(path: "clang")
       let folder = FileManager.default.temporaryDirectory.appending(path: "generic-\(UUID().uuidString)")

@@ -238,12 +238,19 @@ import Testing
   }
 
   #if os(Linux)
-    @Test func theReadOfTheClockThatMattersIsNamed() async throws {
+    @Test(.needs(.linux)) func theReadOfTheClockThatMattersIsNamed() async throws {
       let outcome = try await run("clock")
 
       #expect(outcome.code == 75)
       let place = "inputs.swift:\(try line(of: "func hasExpired")): action Use"
       #expect(outcome.output.contains("\(place): its result depends on the real clock"))
+    }
+
+    /// These commands test the model before they have taken any step.
+    @Test(.needs(.linux), arguments: ["graph", "outcomes"])
+    func aClockIsRefusedBeforeTheRun(command: String) async throws {
+      let outcome = try await run("clock", command: command)
+      #expect(outcome.code == 75 && outcome.output.contains("its result depends on the real clock"), "\(outcome)")
     }
 
     /// The function behind `Date()` has no unwind tables.

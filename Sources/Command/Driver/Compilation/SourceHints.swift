@@ -43,7 +43,7 @@ package enum SourceHints {
       let isLiteral = range.joined().wholeMatch(of: /-?\d+\.\.[.<]\d+/) != nil
       return choice("random(in:)", "for: \(isLiteral ? range.joined() : "0..<n")", "number")
     case "Date" where isPlainCall || code[index + 1] == "." && code[index + 2] == "now":
-      return "a step may log the real clock, but must not depend on it; if it needs the time, add var now = 0 to the "
+      return "a step must not depend on the real clock; if it needs the time, add var now = 0 to the "
         + "state, and advance it with Action(\"tick\") { s in s.now < 3 } then: { s in s.now += 1 }"
     case "UUID" where isPlainCall:
       return "UUID() makes a specification nondeterministic; add var nextID = 0 to the state, and write "

@@ -45,6 +45,7 @@ extension Target {
     let budget = SideBudget.current
     // Such a run may well end with Ctrl-C or at its time limit, and has a result even so.
     if !scope.isReachable && budget.isExhausted { budget.allow(.seconds(1)) }
+    if scope.isReachable { system.revealAmbientInputs(within: budget) }
     let found = hiddenInputs(in: system)(scope, steps, budget)
 
     if let fault = found.fault {

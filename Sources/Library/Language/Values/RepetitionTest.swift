@@ -19,7 +19,8 @@ final class RepetitionTest: Sendable {
 
   private static let failureMessage: String = """
     its result changed when it was evaluated again, so it depends on a random number, the clock, a variable outside \
-    the state, or the iteration order of a Set or a Dictionary; make the choice a parameter, such as `each: \\.set`
+    the state, or the iteration order of a Set or a Dictionary; move such a variable into the state, and make a \
+    choice a parameter, such as `each: \\.set`
     """
 
   private let positiveSamples: Atomic<Int> = Atomic(0)
