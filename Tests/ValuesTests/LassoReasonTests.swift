@@ -7,6 +7,7 @@ import Testing
     var stored = [0, 0]
     var isAcked = false
     var light = "off"
+    var isFixed = false
   }
 
   private func reasons(@PropertiesBuilder<State> _ claims: @escaping () -> Properties<State>) throws -> [String]? {
@@ -40,6 +41,17 @@ import Testing
       }
     }
     #expect(found == ["because isAcked = false forever"])
+  }
+
+  @Test func aGoalThatNoStateSatisfies() throws {
+    let found = try reasons {
+      LeadsTo("fixed") { s in
+        s.light == "on"
+      } then: { s in
+        s.isFixed
+      }
+    }
+    #expect(found == ["because isFixed = false forever"])
   }
 
   @Test func aConditionThatKeepsFailing() throws {

@@ -68,11 +68,12 @@ package struct OutcomeAnalysis {
   private func goals(
     _ names: [String]
   ) throws(OutcomesFailure) -> [Goal] {
+    let hasSometimes = system.properties.contains { if case .sometimes = $0.predicate { true } else { false } }
     let all = system.properties.compactMap { property -> Goal? in
       switch property.predicate {
       case .sometimes(let holds): Goal(name: property.name, holds: holds, isOutcome: true)
       case .temporal(let temporal):
-        temporal.goal.map { Goal(name: property.name, holds: $0, isOutcome: !names.isEmpty) }
+        temporal.goal.map { Goal(name: property.name, holds: $0, isOutcome: !names.isEmpty || !hasSometimes) }
       case .always, .step, .possible: nil
       }
     }

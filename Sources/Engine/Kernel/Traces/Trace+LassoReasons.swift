@@ -87,7 +87,7 @@ extension Trace {
     defer { trial.end() }
 
     var parts = trial.decisiveParts(holds)
-    if parts.isEmpty, let goal { parts = trial.partsToChange(toward: goal, holds) }
+    if parts.isEmpty { parts = goal.map { trial.partsToChange(toward: $0, holds) } ?? trial.stuckParts(holds) }
     guard parts.count <= Self.maxParts else { return [] }
     let texts = parts.map { trial.text(of: $0, against: name, holds) }
 
@@ -129,6 +129,14 @@ extension Trace {
 }
 
 extension Counterfactuals {
+  /// The parts that can each make a predicate true with a value that no known state gives them.
+  fileprivate func stuckParts(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> [Int] {
+    parts.indices.filter { index in
+      let part = parts[index]
+      return part.layout.size > 0 && part.layout.samples.contains { isTrue([(part, $0)], holds) }
+    }
+  }
+
   /// A minimal set of parts that together make a predicate true, if they take their values from another state.
   fileprivate func partsToChange(toward goal: [UInt64], _ holds: @escaping (UnsafeRawPointer) -> Bool) -> [Int] {
     var needed = parts.indices.filter { bytes(of: parts[$0], in: goal) != bytes(of: parts[$0], in: own) }
