@@ -226,8 +226,15 @@ import Testing
   }
 
   @Test func everyNameIsThatOfAnOption() {
-    let help = Command.configuration.subcommands.map { $0.helpMessage() }.joined()
+    let help = Command.configuration.subcommands.map { $0.helpMessage(includeHidden: true) }.joined()
     let words = Set(help.split(whereSeparator: \.isWhitespace))
     #expect(OptionName.allCases.filter { !words.contains("\($0)") } == [])
+  }
+
+  @Test func groupsNameOnlyOptionsOfTheirCommand() {
+    for case let command as any GroupsOptions.Type in Command.configuration.subcommands {
+      let words = Set(command.helpMessage(includeHidden: true).split(whereSeparator: \.isWhitespace))
+      #expect(command.helpGroups.flatMap(\.value).filter { !words.contains("\($0)") } == [], "\(command)")
+    }
   }
 }

@@ -15,13 +15,23 @@ import Testing
     for example in examples { #expect(try await workspace.shell("\"$distcheck\" \(example)").code == 0, "\(example)") }
   }
 
-  @Test(arguments: ["help check", "check --help", "x.swift -h", "help watch"])
+  @Test(arguments: ["help check", "check --help", "x.swift -h"])
   func everyOptionOfCheckIsInAGroup(line: String) async throws {
     let sections = try await workspace.shell("\"$distcheck\" \(line)").output.components(separatedBy: "\n\n").dropFirst(
       3)
     let groups = sections.map { section in section.matches(of: /\n  (-[\w-]+)/).map(\.1) }
     #expect(sections.first?.hasPrefix("MOST USED:") == true && groups.first?.count == 10)
     #expect(groups.last == ["--version", "-h"] && !groups.contains([]))
+  }
+
+  @Test(arguments: [("verify", "--log"), ("history", "--model"), ("drive", "--stub"), ("watch", "--model")])
+  func helpBeginsWithTheMostNeededOption(command: String, option: String) async throws {
+    #expect(try await workspace.run("help", command).output.contains("\n\nMOST USED:\n  \(option) "))
+  }
+
+  @Test func optionsForTestingTheEngineAreHidden() async throws {
+    #expect(try await !workspace.run("check", "--help").output.contains("--sieve"))
+    #expect(try await workspace.run("check", "--help-hidden").output.contains("--sieve"))
   }
 
   @Test func noArgumentsPrintTheHelp() async throws {

@@ -263,3 +263,13 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 }
 
 extension DriverStub: ExpressibleByArgument {}
+
+extension DriveCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.stub, .model, .constants, .timeout, .replay, .save, .json],
+    "THE DRIVER": [.hidden, .hiddenSteps, .log, .drivers, .replyTimeout],
+    "WHAT IS TRIED": [.faults, .walks, .depth, .weight, .seed, .maxStates],
+    "COUNTEREXAMPLES": [.lanes, .html, .traceFormat, .traceTo],
+    "REPORTS FOR CI": OptionGroups.reportsForCI,
+  ]
+}

@@ -63,3 +63,9 @@ struct ExploreCommand: AsyncParsableCommand {
     }
   }
 }
+
+extension ExploreCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .terminal, .replay, .from, .constants, .faults]
+  ]
+}

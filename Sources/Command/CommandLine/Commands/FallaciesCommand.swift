@@ -87,7 +87,8 @@ private struct FallacyCheck {
         replayCommand: chosen.runner.replayCommand(
           chosen.model, options.choice.constants.settings + changed, options.choice.compilation.companions,
           report.counterexample?.token ?? ""))
-    case .inconclusive: return .unknown(report.stopReason == .timeout ? "stopped after \(limit.text)" : report.finding)
+    case .inconclusive:
+      return .unknown(report.stopReason == .timeout ? "stopped after \(limit.text)" : report.reasonForNoVerdict)
     case .holds where !options.safety && report.quantities.contains { !$0.question.claims.isEmpty }:
       return .unknown("quantities are not computed by this command; pass --safety to skip them")
     case .holds:
@@ -140,4 +141,10 @@ private struct FallacyCheck {
     }
     return nil
   }
+}
+
+extension FallaciesCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .mostFaults, .constants, .timeout, .safety, .json]
+  ]
 }

@@ -75,3 +75,9 @@ struct GraphCommand: AsyncParsableCommand {
     return Data(result.bytes)
   }
 }
+
+extension GraphCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .output, .by, .actions, .constants, .faults]
+  ]
+}

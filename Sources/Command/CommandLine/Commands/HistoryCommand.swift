@@ -34,7 +34,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     help: "Check the files as parts of one history, such as one file for each client. (default: check each separately)")
   var join: Bool = false
 
-  @OptionGroup(title: "How to read the file") var reading: HistoryReadingOptions
+  @OptionGroup var reading: HistoryReadingOptions
 
   @OptionGroup var json: JSONFlag
 
@@ -53,7 +53,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
 
   @OptionGroup var memory: MemoryOption
 
-  @OptionGroup(title: "Reports") var reports: ReportOptions
+  @OptionGroup var reports: ReportOptions
 
   func validate() throws {
     if let unknown = models.first(where: { ConsistencyModel(resolving: $0) == nil }) {
@@ -254,4 +254,15 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     case .faint: style.dim(text)
     }
   }
+}
+
+extension HistoryCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .join, .svg, .html, .json, .timeout],
+    "HOW TO READ THE FILE": [
+      .type, .field, .function, .keys, .initial, .timeUnit, .cells, .error, .ignore, .ignoreReply, .allow, .truncated,
+      .negativeBalances, .object,
+    ],
+    "REPORTS FOR CI": OptionGroups.reportsForCI,
+  ]
 }

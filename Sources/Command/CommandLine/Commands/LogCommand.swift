@@ -49,3 +49,9 @@ struct LogCommand: AsyncParsableCommand, StateLimited {
     }
   }
 }
+
+extension LogCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .length, .seed, .tour, .mutate, .constants]
+  ]
+}

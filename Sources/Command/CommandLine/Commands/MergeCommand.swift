@@ -17,7 +17,7 @@ struct MergeCommand: ParsableCommand {
 
   @OptionGroup var json: JSONFlag
 
-  @OptionGroup(title: "Reports") var exports: ExportOptions
+  @OptionGroup var exports: ExportOptions
 
   @OptionGroup var verbose: VerboseFlag
 
@@ -88,4 +88,12 @@ struct MergeCommand: ParsableCommand {
     }
     return text
   }
+}
+
+extension MergeCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.verbose, .html, .json],
+    "REPORTS FOR CI": OptionGroups.reportsForCI,
+    "COUNTEREXAMPLES": [.lanes, .full, .traceFormat, .traceTo],
+  ]
 }

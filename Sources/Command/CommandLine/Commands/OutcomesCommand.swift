@@ -50,3 +50,9 @@ struct OutcomesCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     Terminal.recorders(writesJSON: json.isSet, options).record(.outcomes(report, replayCommand: command))
   }
 }
+
+extension OutcomesCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .goal, .constants, .faults, .json]
+  ]
+}

@@ -187,3 +187,10 @@ extension ProofReport {
     }
   }
 }
+
+extension ProveCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .anySize, .constants, .property, .timeout, .verbose, .json],
+    "THE PROOF": [.bound, .noInference, .full, .smt, .selfCheck],
+  ]
+}

@@ -57,7 +57,8 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       How to store states: full (uncompressed), compact (4 or 8 bytes per state, with shared parts stored once) or \
       auto.
       """,
-      valueName: "kind"), completion: SearchOptions.Storage.completion, transform: { try .init($0, of: "--storage") })
+      valueName: "kind", visibility: .hidden), completion: SearchOptions.Storage.completion,
+    transform: { try .init($0, of: "--storage") })
   var storage: SearchOptions.Storage?
 
   @Option(
@@ -80,10 +81,11 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   var reduce = false
 
   @Flag(
-    help: """
+    help: ArgumentHelp(
+      """
       With --reduce, wait for the specification to be analysed, instead of starting an unreduced search in the \
       meantime. A program with calls then gets partial-order reduction instead of merged steps.
-      """)
+      """, visibility: .hidden))
   var analyzeFirst = false
 
   @Flag(
@@ -99,7 +101,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       When to build the guard filter, which tests the guards of many states at once: auto (in the background of a long \
       search), always (before the search) or never. This affects only the speed.
       """,
-      valueName: "when"))
+      valueName: "when", visibility: .hidden))
   var sieve: ShortcutUse?
 
   @Option(
@@ -108,7 +110,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       When to use the transition cache and the step cache, which look up steps instead of recomputing them: auto (as \
       long as they save time), always or never. This affects only the speed.
       """,
-      valueName: "when"))
+      valueName: "when", visibility: .hidden))
   var tables: ShortcutUse?
 
   @Option(
@@ -184,7 +186,10 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   @Flag(help: "Show how many values each field takes, and suggest ways to make the state space smaller.")
   var whyLarge = false
 
-  @Flag(help: "Keep requests whose caller has stopped waiting, even if they can no longer change anything.")
+  @Flag(
+    help: ArgumentHelp(
+      "Keep requests whose caller has stopped waiting, even if they can no longer change anything.", visibility: .hidden
+    ))
   var keepLateRequests: Bool = false
 
   @Option(
@@ -246,23 +251,6 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       "For each condition in a guard, show how often it was false, and whether any property is violated without it."
   )
   var explainGuards = false
-
-  static let helpGroups: KeyValuePairs<String, [OptionName]> = [
-    "MOST USED": [.model, .constants, .list, .verbose, .lanes, .html, .json, .timeout, .faults, .symmetry],
-    "WHAT IS CHECKED": [.nightly, .safety, .from, .fewestFaults, .with],
-    "COUNTEREXAMPLES": [.replay, .full, .show, .minimize, .witness, .traceFormat, .traceTo],
-    "EXPLANATIONS": [.coverage, .whyNot, .explain, .explainGuards, .whyLarge],
-    "QUANTITIES": [.exact, .precision, .scheduler, .plot],
-    "REPORTS FOR CI": [.markdown, .junit, .sarif, .codeQuality, .problems],
-    "LIMITS": [.maxStates, .maxDepth, .memory, .threads],
-    "LARGE SEARCHES": [
-      .anyMessages, .reduce, .analyzeFirst, .lossy, .strategy, .spill, .checkpoint, .checkpointEvery, .continue, .shard,
-      .distributed,
-    ],
-    "THE ENGINE": [
-      .optimize, .noRewrite, .networkSets, .tables, .sieve, .storage, .selfCheck, .noSelfCheck, .keepLateRequests,
-    ],
-  ]
 
   /// The options that checkpoints, shards and `refuseCombinations` refer to.
   var settings: [Setting] {
@@ -430,3 +418,22 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 }
 
 extension ShortcutUse: ExpressibleByArgument {}
+
+extension CheckCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .constants, .list, .verbose, .lanes, .html, .json, .timeout, .faults, .symmetry],
+    "WHAT IS CHECKED": [.nightly, .safety, .from, .fewestFaults, .with],
+    "COUNTEREXAMPLES": [.replay, .full, .show, .minimize, .witness, .traceFormat, .traceTo],
+    "EXPLANATIONS": [.coverage, .whyNot, .explain, .explainGuards, .whyLarge],
+    "QUANTITIES": [.exact, .precision, .scheduler, .plot],
+    "REPORTS FOR CI": OptionGroups.reportsForCI,
+    "LIMITS": [.maxStates, .maxDepth, .memory, .threads],
+    "LARGE SEARCHES": [
+      .anyMessages, .reduce, .analyzeFirst, .lossy, .strategy, .spill, .checkpoint, .checkpointEvery, .continue, .shard,
+      .distributed,
+    ],
+    "THE ENGINE": [
+      .optimize, .noRewrite, .networkSets, .tables, .sieve, .storage, .selfCheck, .noSelfCheck, .keepLateRequests,
+    ],
+  ]
+}

@@ -23,10 +23,11 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
 
   @OptionGroup var memory: MemoryOption
 
-  @Option(help: ArgumentHelp("When to use the transition cache. (default: auto)", valueName: "when"))
+  @Option(
+    help: ArgumentHelp("When to use the transition cache. (default: auto)", valueName: "when", visibility: .hidden))
   var tables: ShortcutUse?
 
-  @Option(help: ArgumentHelp("When to build the guard filter. (default: auto)", valueName: "when"))
+  @Option(help: ArgumentHelp("When to build the guard filter. (default: auto)", valueName: "when", visibility: .hidden))
   var sieve: ShortcutUse?
 
   @Flag(
@@ -42,7 +43,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
 
   @OptionGroup var json: JSONFlag
 
-  @OptionGroup(title: "Reports") var exports: ExportOptions
+  @OptionGroup var exports: ExportOptions
 
   @OptionGroup var full: FullFlag
 
@@ -81,4 +82,12 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     }
     try await check.run()
   }
+}
+
+extension ResumeCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.timeout, .memory, .threads, .distributed, .json],
+    "COUNTEREXAMPLES": [.lanes, .html, .full, .traceFormat, .traceTo],
+    "REPORTS FOR CI": OptionGroups.reportsForCI,
+  ]
 }

@@ -5,7 +5,8 @@ import DistCheckReporting
 
 struct WatchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "watch", abstract: "Recheck specifications whenever they are saved. Press Ctrl-C to stop.")
+    commandName: "watch", abstract: "Recheck specifications whenever they are saved. Press Ctrl-C to stop.",
+    discussion: "It takes the options of \"distcheck check\". These are the most used.")
 
   @OptionGroup var command: CheckCommand
 
@@ -38,4 +39,9 @@ struct WatchCommand: AsyncParsableCommand {
     Terminal.print(changes.isEmpty ? "no verdict has changed" : "changed:")
     for change in changes { Terminal.print("  \(change)") }
   }
+}
+
+extension WatchCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = ["MOST USED": [.model, .constants, .lanes, .html, .verbose, .timeout]]
+  static let listsOtherOptions: Bool = false
 }

@@ -50,10 +50,15 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       """)
   var strategy = Strategy.swarm
 
-  @Option(help: "With --strategy pct, the number of times that a walk changes priorities. (default: 3)")
+  @Option(
+    help: ArgumentHelp(
+      "With --strategy pct, the number of times that a walk changes priorities. (default: 3)", visibility: .hidden))
   var changePoints: Int?
 
-  @Flag(help: "Start every swarm walk from an initial state, never from a rare state that an earlier walk found.")
+  @Flag(
+    help: ArgumentHelp(
+      "Start every swarm walk from an initial state, never from a rare state that an earlier walk found.",
+      visibility: .hidden))
   var independentWalks: Bool = false
 
   @OptionGroup var threads: ThreadsOption
@@ -69,7 +74,7 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
 
   @OptionGroup var json: JSONFlag
 
-  @OptionGroup(title: "Reports") var exports: ExportOptions
+  @OptionGroup var exports: ExportOptions
 
   @OptionGroup var full: FullFlag
 
@@ -154,4 +159,13 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
         Setting(.independentWalks, independentWalks),
       ])
   }
+}
+
+extension SimulateCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.model, .constants, .timeout, .walks, .depth, .seed, .faults, .json],
+    "HOW TO WALK": [.strategy, .from, .safety, .statistics, .threads, .shard],
+    "COUNTEREXAMPLES": [.lanes, .html, .full, .show, .traceFormat, .traceTo],
+    "REPORTS FOR CI": OptionGroups.reportsForCI,
+  ]
 }

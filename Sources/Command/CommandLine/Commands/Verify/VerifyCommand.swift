@@ -110,7 +110,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   @Flag(help: "Show the longest behaviour that fits the log.")
   var full = false
 
-  @OptionGroup(title: "Reports") var reports: ReportOptions
+  @OptionGroup var reports: ReportOptions
 
   func validate() throws {
     if model != nil && mapping != nil {
@@ -158,3 +158,13 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 }
 
 extension Request.Verification.Gap: ExpressibleByArgument {}
+
+extension VerifyCommand: GroupsOptions {
+  static let helpGroups: HelpGroups = [
+    "MOST USED": [.log, .model, .constants, .explain, .html, .json],
+    "HOW TO READ THE LOGS": [.pattern, .config, .separate, .truncated, .allow],
+    "EXPLANATIONS": [.full, .coverage, .coverageFile],
+    "THE SEARCH": [.timeout, .maxStates, .memory, .strategy, .allOrders],
+    "REPORTS FOR CI": OptionGroups.reportsForCI,
+  ]
+}
