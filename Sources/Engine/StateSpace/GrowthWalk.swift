@@ -133,9 +133,7 @@ package final class GrowthWalk {
   }
 
   private func note(_ error: EvaluationError) {
-    let prefix = "a network of capacity "
-    guard error.isForLackOfRoom, error.message.hasPrefix(prefix) else { return }
-    exceededCapacity = max(exceededCapacity, Int(error.message.dropFirst(prefix.count).prefix(while: \.isNumber)) ?? 0)
+    exceededCapacity = max(exceededCapacity, error.capacityOfFullNetwork ?? 0)
   }
 
   // MARK: The result

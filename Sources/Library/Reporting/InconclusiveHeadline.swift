@@ -6,17 +6,6 @@ struct InconclusiveHeadline {
   var text: String {
     if report.stopReason == .lossy { return nothingWrong }
 
-    let reason =
-      switch (report.isComplete, report.stopReason) {
-      case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }:
-        "a quantity could not be fully checked"
-      case (_, nil) where lacksTest: "a test that the verdict needs cannot run on this system"
-      case (_, nil) where report.hasAnyMessages:
-        "some properties could not be decided for an unbounded number of messages"
-      case (true, nil): "not everything was checked"
-      case (true, _): "\(stop) after all states had been explored"
-      case (false, _): stop
-      }
     if report.hasAnyMessages && report.stopReason == nil { return "inconclusive: \(reason)" }
 
     let failure = report.diskFailure.map { " (\($0))" } ?? ""
@@ -24,7 +13,18 @@ struct InconclusiveHeadline {
     return "inconclusive: \(reason)\(failure)\(wasNothingExplored ? "" : "; \(nothingWrong)")"
   }
 
-  private var lacksTest: Bool { report.facts.unfinishedWork.contains { $0.reason == .unavailable } }
+  var reason: String {
+    switch (report.isComplete, report.stopReason) {
+    case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }:
+      "a quantity could not be fully checked"
+    case (_, nil) where report.lacksTest: "a test that the verdict needs cannot run on this system"
+    case (_, nil) where report.hasAnyMessages:
+      "some properties could not be decided for an unbounded number of messages"
+    case (true, nil): "not everything was checked"
+    case (true, _): "\(stop) after all states had been explored"
+    case (false, _): stop
+    }
+  }
 
   private var nothingWrong: String {
     if let suspicion = report.facts.networkSets?.suspicion {
@@ -53,4 +53,11 @@ struct InconclusiveHeadline {
     case .lossy, nil: "stopped"
     }
   }
+}
+
+extension Report {
+  package var reasonForNoVerdict: String { InconclusiveHeadline(report: self).reason }
+
+  /// Whether a test that the verdict needs cannot run on this system.
+  var lacksTest: Bool { facts.unfinishedWork.contains { $0.reason == .unavailable } }
 }

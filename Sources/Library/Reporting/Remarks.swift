@@ -152,6 +152,7 @@ struct Remarks {
           style.yellow("\(names) \(isOne ? "was" : "were") not checked: \(obstacle)")
         }
       } else if property.verdict == .inconclusive && temporal.productStates > 0 {
+        if report.stopReason == nil && (report.lacksTest || report.verdict == .specificationError) { continue }
         add(property, { $0.verdict == .inconclusive }) { names, _ in
           style.yellow("no behaviour within the bound violates \(names); behaviours beyond it were not checked")
         }

@@ -132,6 +132,7 @@ extension Report.Fault: JSONRecord {
   package static let keys: [JSONKey<Self>] = [
     .key("message", \.message), .key("place", \.place), .key("line", \.line), .key("trace", \.trace),
     .sparse("frames", \.frames), .sparse("file", \.file), .sparse("fullNetwork", \.capacityOfFullNetwork),
+    .sparse("lacksReason", \.lacksReason) { $0.lacksReason },
   ]
 }
 

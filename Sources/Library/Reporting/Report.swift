@@ -131,6 +131,8 @@ public struct Report: Equatable, Sendable {
     package var file: String?
     /// See `EvaluationError.capacityOfFullNetwork`. Only the command reads this, to decide whether to search again.
     package var capacityOfFullNetwork: Int?
+    /// See `EvaluationError.lacksReason`. The command then looks for the reason.
+    package var lacksReason: Bool = false
   }
 
   public struct Allocation: Equatable, Sendable {
@@ -297,7 +299,8 @@ extension Report {
       return Fault(
         message: $0.messageWithField, place: $0.place, line: location?.line, frames: $0.fault.frames,
         trace: $0.trace.map { Trace(counterexample: $0, isAbridged: abridgesTraces) },
-        file: location?.companion(of: specification), capacityOfFullNetwork: $0.fault.capacityOfFullNetwork)
+        file: location?.companion(of: specification), capacityOfFullNetwork: $0.fault.capacityOfFullNetwork,
+        lacksReason: $0.fault.lacksReason)
     }
 
     faults = result.faults

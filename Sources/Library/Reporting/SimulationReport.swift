@@ -115,7 +115,8 @@ extension SimulationReport {
       return Report.Fault(
         message: $0.messageWithField, place: $0.place, line: location?.line, frames: $0.fault.frames,
         trace: $0.trace.map { Report.Trace(counterexample: $0) }, file: location?.companion(of: specification),
-        capacityOfFullNetwork: $0.fault.capacityOfFullNetwork)
+        capacityOfFullNetwork: $0.fault.capacityOfFullNetwork,
+        lacksReason: $0.fault.lacksReason)
     }
   }
 

@@ -4,7 +4,7 @@ import Testing
 
 #if os(Linux)
   /// The builds of a newly saved file race each other. These tests delay clang to choose the winner.
-  @Suite(.timed, .needs(.tool("script"))) struct FirstVerdictTests {
+  @Suite(.timed, .needs(.linux, .tool("script"))) struct FirstVerdictTests {
     let workspace: Workspace
 
     init() throws {

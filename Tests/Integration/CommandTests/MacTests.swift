@@ -77,6 +77,13 @@ import Testing
     }
   }
 
+  @Test func anOptimisedSearchSaysWhyItTrapsAndWhatItLacks() async throws {
+    let outcome = try await imitated("globals.swift --model trap --optimize always --verbose")
+    #expect(outcome.code == 75 && outcome.output.contains("Index out of range"), "\(outcome)")
+    #expect(outcome.output.contains("no transition cache, because it needs the LLVM tools"), "\(outcome)")
+    #expect(outcome.output.contains("no extra optimisation pass"), "\(outcome)")
+  }
+
   @Test func aTestThatCannotRunMakesTheResultInconclusive() async throws {
     for command in ["check", "simulate --walks 3 --depth 3", "graph"] {
       let outcome = try await imitated("\(command) ambient.swift --model holds")

@@ -5,7 +5,7 @@ import Testing
 #if os(Linux)
   /// Tests imported code that draws random numbers, iterates over sets, or traps in inlinable functions. All cases share
   /// one package and one specification.
-  @Suite(.timed) struct ProductionCodeTests {
+  @Suite(.timed, .needs(.linux)) struct ProductionCodeTests {
     private static let cluster: String = """
       public final class Logger: Sendable {}
       public struct Cluster {

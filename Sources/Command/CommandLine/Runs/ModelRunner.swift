@@ -77,6 +77,14 @@ struct ModelRunner: Sendable {
   /// Why an optimised search does not run flat code. Nil if it does, or if the state has no collections.
   var unusedRewriting: Rewriting? { kind == .unoptimized ? nil : reasonAgainstFlat ?? builds.flatFailure }
 
+  /// Corrects the plan of an optimised search for what this system lacks.
+  func restricted(_ plan: [PlanEntry]) -> [PlanEntry] {
+    guard kind != .unoptimized, !plan.isEmpty, !builds.hasOptimizer else { return plan }
+    let reason = "it needs the LLVM tools of a Linux toolchain"
+    return plan.map { $0.feature == SearchFeature.tables.title ? PlanEntry(feature: $0.feature, reason: reason) : $0 }
+      + [PlanEntry(feature: "extra optimisation pass", reason: reason)]
+  }
+
   var file: SpecificationFile { builds.file }
 
   var firstBuild: Build { Build(kind, scope: firstType.map(Build.Scope.only) ?? .all) }
@@ -246,7 +254,7 @@ struct ModelRunner: Sendable {
     if located.line == nil { located = fault }
     located.capacityOfFullNetwork = nil
     located.file = located.file.map { $0.hasPrefix("/") ? Symbolizer.shortened($0) : $0 }
-    located.message += UnboundedNetworks.advice(after: fault.message, in: file)
+    located.message += UnboundedNetworks.advice(forFull: fault.capacityOfFullNetwork, in: file)
     return located
   }
 
@@ -303,6 +311,21 @@ struct CompiledModel: Sendable {
     progress: @escaping (Event) -> String = { _ in "" }
   ) async throws -> [Event] {
     try await runner.ask(program, task, about: model, deadline: deadline, progress: progress)
+  }
+
+  /// Gives an evaluation error its line and its reason. If optimised code has trapped, and the debug information does
+  /// not say why, the unoptimised build replays the trace.
+  func explain(_ fault: Report.Fault) async -> Report.Fault {
+    var fault = await runner.locate(fault, in: program)
+    if fault.lacksReason, runner.kind != .unoptimized, let token = fault.trace?.token,
+      let plain = try? await built(.unoptimized),
+      let answer = await runner.tryAsking(plain.program, .replay(plain.subject, token: token), within: .seconds(10)),
+      case .replayed(let replay)? = answer.events.last, let reason = replay.fault
+    {
+      fault.message = reason
+    }
+    fault.lacksReason = false
+    return fault
   }
 
   /// Runs an analysis alongside a search, and returns false if it was interrupted.

@@ -46,6 +46,7 @@ package final class Builds: Sendable {
 
   package func hasIR(of build: Build) -> Bool { state.withLock { $0.lastIR[build.scope] != nil } }
 
+  package var hasOptimizer: Bool { compiler.toolchain.optimizer != nil }
   package var symbolizer: Symbolizer { Symbolizer(toolchain: compiler.toolchain, modules: compiler.modules) }
 
   /// The program, if it can be found without building anything, not even a package.

@@ -88,8 +88,9 @@ package struct SpecificationFile: Sendable {
           .notASpecification, "\(place): write // distcheck: with FILE.swift, or continued in FILE.swift")
       }
 
+      let named = String(directive.path.hasPrefix("/") ? directive.path : folder + directive.path)
       do {
-        let added = try add(String(directive.path.hasPrefix("/") ? directive.path : folder + directive.path))
+        let added = try add(named)
         if directive.kind != "with" { continuations += added }
       } catch {
         let isCatalogued =
@@ -100,7 +101,7 @@ package struct SpecificationFile: Sendable {
           "; to copy a catalogue specification with its companion files, run: distcheck new NAME --from \(isOriginal ? name : "ORIGINAL")"
         throw CommandError(
           error.status == .usage ? .notASpecification : error.status,
-          "\(place): \(error.message)" + (isCatalogued && error.message.hasSuffix("no such file") ? advice : ""))
+          "\(place): \(error.message)" + (isCatalogued && !FileManager.default.fileExists(atPath: named) ? advice : ""))
       }
     }
     return continuations

@@ -36,7 +36,10 @@ package struct Symbolizer {
 
     fault.file = inPackage.isEmpty ? nil : Self.path(of: frames[index]).map(Self.shortened)
     fault.line = frames[index]["Line"].integer
-    fault.message = Self.reason(in: frames[...index]) ?? fault.message
+    if let reason = Self.reason(in: frames[...index]) {
+      fault.message = reason
+      fault.lacksReason = false
+    }
     return fault
   }
 

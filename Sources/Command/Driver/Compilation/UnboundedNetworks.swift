@@ -58,14 +58,10 @@ package enum UnboundedNetworks {
     }
   }
 
-  /// What to add to the message of an evaluation error, if it is about such a network.
-  package static func advice(after message: String, in file: SpecificationFile) -> String {
-    guard let capacity = capacities.first(where: { isOverflow(message, at: $0) }), occur(in: file) else { return "" }
+  /// What to add to the error that a network of this capacity is full, if it is an `UnboundedNetwork`.
+  package static func advice(forFull capacity: Int?, in file: SpecificationFile) -> String {
+    guard let capacity, capacities.contains(capacity), occur(in: file) else { return "" }
     return "; if an \(name) fills up at any capacity, limit its count with a guard; otherwise pass "
       + "-D \(constant)=\(4 * capacity), or declare it as Network<\(4 * capacity), …>"
-  }
-
-  package static func isOverflow(_ message: String, at capacity: Int) -> Bool {
-    message.hasPrefix("a network of capacity \(capacity) is full")
   }
 }

@@ -151,11 +151,10 @@ extension FileResults {
 
   /// Notes on the assumptions under which quantities were computed, and on why searches were slow.
   var notes: [String] {
-    collect { $0.expectation.isMet ? $0.quantities.notes + $0.chanceNotes + $0.allocationNotes : [] }.map {
-      text, found in
-      let isCommon = found.count == models.count { $0.report?.quantities.isEmpty == false } || text.hasPrefix("slow: ")
-      return isCommon ? text : "\(text) (\(names(found)))"
-    }
+    let withQuantities = models.count { $0.report?.quantities.isEmpty == false }
+    let assumptions = collect { $0.expectation.isMet ? $0.quantities.notes + $0.chanceNotes : [] }
+    return assumptions.map { $1.count == withQuantities ? $0 : "\($0) (\(names($1)))" }
+      + collect { $0.expectation.isMet ? $0.allocationNotes : [] }.map(\.text)
   }
 
   private func collect(_ texts: (Report) -> [String]) -> [(text: String, models: [Int])] {

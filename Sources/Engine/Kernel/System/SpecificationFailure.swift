@@ -38,6 +38,8 @@ public struct EvaluationError: Error, Equatable {
   package var signal: Signal?
   /// The capacity of the network that had no room for a message, if that is the error.
   package var capacityOfFullNetwork: Int?
+  /// Whether the message only lists the usual causes, because optimised code traps without saying why.
+  package var lacksReason: Bool = false
 
   /// The template with which a network raises the error that it is full.
   @inlinable package static var fullNetwork: StaticString { "a network of capacity % is full" }
@@ -157,7 +159,9 @@ extension EvaluationError {
       self.signal = signal
       message = signal.message
     case CE_TRAP where fault.message != nil: message = String(cString: fault.message)
-    case CE_TRAP: message = "arithmetic overflow, index out of range or failed precondition"
+    case CE_TRAP:
+      message = "arithmetic overflow, index out of range or failed precondition"
+      lacksReason = true
     case CE_MEMORY: message = "invalid memory access"
     case CE_ARITHMETIC: message = "arithmetic error"
     case CE_ENDLESS: message = "it did not terminate"

@@ -4,7 +4,7 @@ import DistCheckRuntime
 /// A search that keeps the cores explicit, and all networks of a core as one decision diagram.
 ///
 /// It runs on one thread, a little at a time, so that its caller can compare it with an explicit search.
-/// Documentation/Engine/NetworkSets.md describes the method.
+/// Documentation/Engine/Diagrams.md describes the method.
 package final class NetworkSetSearch {
   package enum Status: Equatable {
     case running

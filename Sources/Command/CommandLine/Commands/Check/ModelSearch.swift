@@ -49,8 +49,9 @@ struct ModelSearch: Sendable {
     }
 
     report.facts.rewriting = report.facts.rewriting ?? compiled.runner.unusedRewriting
+    report.facts.plan = compiled.runner.restricted(report.facts.plan)
     let reason = Attempt.Reason(report.fault)
-    if let fault = report.fault { report.fault = await compiled.runner.locate(fault, in: compiled.program) }
+    if let fault = report.fault { report.fault = await compiled.explain(fault) }
     if let obstacle = report.facts.networkSets?.obstacle, !obstacle.frames.isEmpty {
       var read = Report.Fault.blank
       read.frames = obstacle.frames

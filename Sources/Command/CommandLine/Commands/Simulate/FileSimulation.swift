@@ -73,9 +73,7 @@ struct FileSimulation {
     guard case .simulationReport(var report)? = events.last else { throw CommandError.noReport }
     report.rewriting = report.rewriting ?? compiled.runner.unusedRewriting
     let reason = Attempt.Reason(report.fault)
-    if let fault = report.fault {
-      report.fault = await runner.locate(fault, in: compiled.program)
-    }
+    if let fault = report.fault { report.fault = await compiled.explain(fault) }
     return Attempt.Outcome(report, unless: reason)
   }
 
