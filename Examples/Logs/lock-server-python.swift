@@ -1,4 +1,4 @@
-import DistCheck
+import DistCheckSwift
 
 /// Maps the logs of lock_server.py to the steps of ``LockServer``.
 struct LockServerLog<let clients: Int>: LogMapping {
