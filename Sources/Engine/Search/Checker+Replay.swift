@@ -43,7 +43,8 @@ extension Checker {
       }
       return Replay(trace: try Trace(check), violated: violated.map(\.name), fault: nil)
     }
-    guard case .success(let replayed) = outcome else { throw .notEnabled(step: lasso.path.choices.count) }
+    guard case .success(var replayed) = outcome else { throw .notEnabled(step: lasso.path.choices.count) }
+    replayed.trace.addReasons(against: replayed.violated, of: system)
     return replayed
   }
 
