@@ -160,6 +160,11 @@ def remove_notes(copy: Path) -> None:
                 note.unlink(missing_ok=True)
 
 
+def named(faults: Sequence[Fault]) -> list[Fault]:
+    """The faults that the command line names, or all if it names none."""
+    return [fault for fault in faults if fault[0] in sys.argv[1:] or len(sys.argv) == 1]
+
+
 def run(
     own_faults: Sequence[Fault], noticed: Callable[[Path, dict[str, str], str | None], str | None], own_copy: str = ""
 ) -> None:
@@ -168,7 +173,7 @@ def run(
     `noticed` runs the given test, or all for None, and says what has failed. `own_copy` names a folder for a copy
     with no other faults.
     """
-    faults = [fault for fault in own_faults if fault[0] in sys.argv[1:] or len(sys.argv) == 1]
+    faults = named(own_faults)
     if unknown := set(sys.argv[1:]) - {fault[0] for fault in faults}:
         sys.exit(f"there is no fault {', '.join(sorted(unknown))}")
     seeded = own_faults if own_copy else all_faults()
