@@ -59,7 +59,8 @@ import Testing
   }
 
   @Test func randomProtocolsAgreeWithTheExplicitSearch() throws {
-    let seeds = Scale.first(small: 3, ci: 60, of: 0..<500)
+    // In seed 213, a garbage collection gives a set the number that the set before it had.
+    let seeds = Set(Scale.first(small: 3, ci: 60, of: 0..<500) + (Scale.isSmall ? [] : [213])).sorted()
     var sweeps = 0
     var verdicts: Set<CheckResult.Verdict> = []
 
@@ -333,6 +334,53 @@ import Testing
     let result = check(try Pairs(advances: false).lowered()) { _ in }
     #expect(result.facts.networkSets?.isUsed == true && result.fault?.fault.isForLackOfRoom == true)
     #expect(result.fault?.trace?.steps.count == 4)
+  }
+
+  /// Fills a network, and then takes one last step.
+  private struct LastStep: Specification {
+    struct Note: NetworkMessage { var number: Int }
+    struct State {
+      var round = 0
+      var network = Network<2, Note>(.unordered.losing)
+    }
+
+    var isEnabled: (State) -> Bool = { _ in true }
+    var effect: (inout State) -> Void = { _ in }
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Send") { s in
+        s.round < 2
+      } then: { s in
+        s.network.send(Note(number: s.round))
+        s.round += 1
+      }
+      Action("Lose", losing: \.network)
+      Action("Last") { s in
+        s.round == 2 && isEnabled(s)
+      } then: { s in
+        s.round = 3
+        effect(&s)
+      }
+    }
+    func mayStop(_ s: State) -> Bool { true }
+    static var models: Models { [] }
+  }
+
+  @Test func aMessageThatIsSentBeforeARemovalNeedsRoom() throws {
+    let specification = LastStep(effect: { s in
+      s.network.send(LastStep.Note(number: 2))
+      s.network.removeAll { $0.number < 2 }
+    })
+    let result = check(try specification.lowered()) { _ in }
+    #expect(result.facts.networkSets?.isUsed == true && result.fault?.fault.isForLackOfRoom == true)
+  }
+
+  /// Every subset of the sent notes is possible in each round.
+  @Test func aMessageThatAGuardHasWaitedForCanStillBeLost() throws {
+    let specification = LastStep(isEnabled: { $0.network.contains(LastStep.Note(number: 0)) })
+    let result = check(try specification.lowered()) { _ in }
+    #expect(result.facts.networkSets?.isUsed == true && result.distinctStates == 1 + 2 + 4 + 4)
   }
 
   @Test func otherUsesOfANetworkKeepTheSearchExplicit() throws {
