@@ -64,7 +64,7 @@ import Testing
     }
 
     /// The optimised build never finishes, and the command does not wait for it.
-    @Test(arguments: ["--model small", "--model small --json | cat"])
+    @Test(arguments: Scale.first(1, of: ["--model small --json | cat", "--model small"]))
     func smallModelNeedsNoOptimizedBuild(options: String) async throws {
       let outcome = try await run(swiftc: "-O) sleep 1000", options)
       #expect(outcome.code == 0)
@@ -84,7 +84,7 @@ import Testing
 
     /// The build for the commoner type never finishes, so only the build for the other models can search the last one.
     /// That build waits until the command has stopped the first, which no model needs.
-    @Test func otherTypesGetTheirOwnBuild() async throws {
+    @Test(.needs(.deep)) func otherTypesGetTheirOwnBuild() async throws {
       try useTwoTypes()
       let hangs = "grep -q specializing $a && echo $$ > first && exec sleep 1000"
       let waits = "while [ -s first ] && kill -0 $(cat first) 2> /dev/null; do sleep 0.1; done"
@@ -95,7 +95,7 @@ import Testing
       #expect(outcome.output.matches(of: /"distinctStates":(\d+)/).map(\.1) == ["4", "1", "65536"])
     }
 
-    @Test func optimizingDespiteNeverIsExplainedAndTimed() async throws {
+    @Test(.needs(.deep)) func optimizingDespiteNeverIsExplainedAndTimed() async throws {
       let waitsForClock = "until grep -q '… 2 s' shown; do sleep 0.1; done; kill -INT $PPID; sleep 1000"
       let outcome = try await run(swiftc: "-O) \(waitsForClock)", "--optimize never --coverage")
       #expect(outcome.code == 20)

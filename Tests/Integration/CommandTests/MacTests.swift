@@ -77,7 +77,8 @@ import Testing
     }
   }
 
-  @Test func anOptimisedSearchSaysWhyItTrapsAndWhatItLacks() async throws {
+  /// An untested compiler costs three optimised builds.
+  @Test(.needs(.deep)) func anOptimisedSearchSaysWhyItTrapsAndWhatItLacks() async throws {
     let outcome = try await imitated("globals.swift --model trap --optimize always --verbose")
     #expect(outcome.code == 75 && outcome.output.contains("Index out of range"), "\(outcome)")
     #expect(outcome.output.contains("no transition cache, because it needs the LLVM tools"), "\(outcome)")

@@ -182,7 +182,7 @@ import Testing
 
   /// The guards of Paxos ask for messages with predicates. If those counted as reads of the whole network, the cache would
   /// need a number for nearly every state, and the search would be four times slower.
-  @Test func predicatesOverAGrowingNetworkAreCachedByMessage() async throws {
+  @Test(.needs(.deep)) func predicatesOverAGrowingNetworkAreCachedByMessage() async throws {
     let file = Checkout.root.appending(path: "Specs/paxos.swift").path
     let outcome = try await Self.workspace.get().shell(
       "\"$distcheck\" '\(file)' --model 'three ballots' --json --optimize always --no-self-check --sieve never "
