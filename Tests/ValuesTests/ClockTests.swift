@@ -6,7 +6,7 @@ import Testing
 
 #if os(Linux)
   /// A step may read the real clock only if that cannot change its result.
-  @Suite(.timed) struct ClockTests {
+  @Suite(.timed, .needs(.linux)) struct ClockTests {
     private static let start = ContinuousClock.now
     private static let refusal = "its result depends on the real clock"
 

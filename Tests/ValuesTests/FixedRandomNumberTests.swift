@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 #if os(Linux)
-  @Suite(.timed) struct FixedRandomNumberTests {
+  @Suite(.timed, .needs(.linux)) struct FixedRandomNumberTests {
     /// The first two numbers of SplitMix64 with the seed 0. Stored replay tokens depend on them.
     private static let sequence: [UInt64] = [0xE220_A839_7B1D_CDAF, 0x6E78_9E6A_A1B9_65F4]
 

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 #if os(Linux)
-  @Suite(.timed) struct StandInTests {
+  @Suite(.timed, .needs(.linux)) struct StandInTests {
     enum Bug { case none, forgetsLast, keepsWaiters }
     struct Closed: Error, Equatable { var reason: String }
 

@@ -179,7 +179,7 @@ import Testing
   }
 
   /// The unoptimised build is needed only until the two builds have been found to agree.
-  @Test func theUnoptimizedBuildIsNeededOnce() async throws {
+  @Test(.needs(.linux)) func theUnoptimizedBuildIsNeededOnce() async throws {
     let workspace = try Workspace()
     let broken = try workspace.write("broken", "")
     let script = "if [ -e '\(broken.path)' ]; then echo 'Stack dump:' >&2; kill -ABRT $$; fi"

@@ -27,7 +27,7 @@ import Testing
     #expect(outcome.output.contains(/the network is reliable +not modelled/), "\(outcome.output)\(outcome.errors)")
   }
 
-  @Test func misusesAreReportedWithTheirLines() async throws {
+  @Test(.needs(.linux)) func misusesAreReportedWithTheirLines() async throws {
     let expected: [(code: Int, text: String, line: Int)] = [
       (75, "is not inside a loop", 17), (75, "tests on line 18", 29), (75, "tests on line 19", 29),
       (65, "several targets", 20),

@@ -208,7 +208,7 @@ import Testing
     #expect(led.code == 0 && led.output.contains(#""leader":1,"#), "\(led)")
   }
 
-  @Test func listOfModelsWhoseConstantsFail() async throws {
+  @Test(.needs(.linux)) func listOfModelsWhoseConstantsFail() async throws {
     let workspace = try Workspace()
     try workspace.write(
       "failing.swift",

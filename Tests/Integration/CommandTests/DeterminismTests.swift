@@ -73,7 +73,7 @@ import Testing
     return try await Library.workspace.shell("exec \"$distcheck\" hidden.swift --no-self-check \(arguments)")
   }
 
-  @Test func nothingIsWrong() async throws {
+  @Test(.needs(.linux)) func nothingIsWrong() async throws {
     #expect(try await run("--model none").code == 0)
     #expect(try await run("--model none --strategy depth-first --safety").code == 0)
   }
@@ -101,7 +101,7 @@ import Testing
     #expect(outcome.output.contains("action Up: it is not deterministic"))
   }
 
-  @Test func aRandomNumberIsNamedAsTheCause() async throws {
+  @Test(.needs(.linux)) func aRandomNumberIsNamedAsTheCause() async throws {
     let outcome = try await run("--model random --threads 1")
     #expect(outcome.code == 75)
     #expect(outcome.output.contains("action Up: its result depends on a random number"))

@@ -30,7 +30,7 @@ import Testing
     ("conversion", 55, "action Conversion", "Not enough bits to represent the passed value"),
   ]
 
-  @Test func eachErrorNamesItsPlace() async throws {
+  @Test(.needs(.linux)) func eachErrorNamesItsPlace() async throws {
     let models = Self.faults.map { "--model \($0.0)" }.joined(separator: " ")
     let outcome = try await Library.run("faults.swift --no-self-check \(models)", on: .faults)
     #expect(outcome.code == 75)

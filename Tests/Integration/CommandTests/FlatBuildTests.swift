@@ -123,7 +123,7 @@ import Testing
     try await expectSameResults(report, as: model)
   }
 
-  @Test func aTrapHasSwiftsMessageAndTheUsersLine() async throws {
+  @Test(.needs(.linux)) func aTrapHasSwiftsMessageAndTheUsersLine() async throws {
     let report = try await report("trap", "--optimize", "always")
     let line = Self.source.split(separator: "\n", omittingEmptySubsequences: false).firstIndex {
       $0.contains("case .trap")

@@ -55,7 +55,7 @@ import Testing
     #expect(outcome.output.hasSuffix("models: 1 passed, 2 failed\n"))
   }
 
-  @Test func spacesAndOtherLetters() async throws {
+  @Test(.needs(.linux)) func spacesAndOtherLetters() async throws {
     let path = "ein Ordner/Größe ✓ (it's 2).swift"
     try workspace.write(path, Fixture.counter(mayStop: #"fatalError("too far")"#))
     let failed = try await workspace.run(path)

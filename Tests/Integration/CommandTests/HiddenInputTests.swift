@@ -179,7 +179,7 @@ import Testing
     #expect(try await run("temporary").output.contains("needs a `hash(into:)` that ignores it too"))
   }
 
-  @Test func harmlessUsesHold() async throws {
+  @Test(.needs(.linux)) func harmlessUsesHold() async throws {
     let outcome = try await run("none")
 
     #expect(outcome.code == 0)
@@ -187,7 +187,7 @@ import Testing
     #expect(outcome.output.contains("loses its base string after each step (inputs.swift:\(try line(of: "var rest")))"))
   }
 
-  @Test func aCounterIsNamed() async throws {
+  @Test(.needs(.linux)) func aCounterIsNamed() async throws {
     let outcome = try await run("counter")
 
     #expect(outcome.code == 0)
@@ -195,7 +195,7 @@ import Testing
     #expect(outcome.output.contains("affect the behaviour (inputs.swift:\(try line(of: "var calls")))"))
   }
 
-  @Test func otherCommandsTestToo() async throws {
+  @Test(.needs(.linux)) func otherCommandsTestToo() async throws {
     #expect(try await run("temporary", command: "simulate", "--walks", "3").code == 75)
     #expect(try await run("none", command: "simulate", "--walks", "3").code == 0)
     #expect(try await run("initialiser", command: "graph").code == 75)
@@ -210,7 +210,7 @@ import Testing
     #expect(outcome.errors.contains("action Elect: its result depends on the iteration order"))
   }
 
-  @Test func aChangedConstantAddsNoTable() async throws {
+  @Test(.needs(.linux)) func aChangedConstantAddsNoTable() async throws {
     let outcome = try await run("given leader", "-D", "rounds=2")
 
     #expect(outcome.code == 0)
@@ -254,24 +254,24 @@ import Testing
     }
 
     /// The function behind `Date()` has no unwind tables.
-    @Test func theLineOfADateIsNamed() async throws {
+    @Test(.needs(.linux)) func theLineOfADateIsNamed() async throws {
       let place = "inputs.swift:\(try line(of: "func isNearEpoch")): action Use"
       #expect(try await run("date").output.contains("\(place): its result depends on the real clock"))
     }
 
     /// A timer whose deadline had been moved would stall the test before it reached the time that matters.
-    @Test(arguments: ["uptime", "timer"]) func anEarlyTimeIsTried(model: String) async throws {
+    @Test(.needs(.linux), arguments: ["uptime", "timer"]) func anEarlyTimeIsTried(model: String) async throws {
       #expect(try await run(model).output.contains("action Use: its result depends on the real clock"))
     }
 
-    @Test func aStartingTimeIsAnAssumption() async throws {
+    @Test(.needs(.linux)) func aStartingTimeIsAnAssumption() async throws {
       let outcome = try await run("startingTime")
 
       #expect(outcome.code == 0)
       #expect(outcome.output.contains("the verdict assumes that any starting time would do"))
     }
 
-    @Test func globalsAreLeftAloneBesideAThread() async throws {
+    @Test(.needs(.linux)) func globalsAreLeftAloneBesideAThread() async throws {
       let outcome = try await run("thread")
 
       #expect(outcome.code == 0)
@@ -279,7 +279,7 @@ import Testing
       #expect(outcome.output.contains("`DispatchTime` and their reads of the clock were not tested"))
     }
 
-    @Test func bitFieldsAreRefused() async throws {
+    @Test(.needs(.linux)) func bitFieldsAreRefused() async throws {
       #expect(try await run("bit field").output.contains("action Raise: it reads a bit field of the field info"))
       #expect(try await run("bit fields in an array").code == 65)
 

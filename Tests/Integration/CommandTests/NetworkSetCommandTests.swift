@@ -69,7 +69,7 @@ import Testing
     #expect(words(text).contains("at least 9,223,372,036,854,775,807 distinct"))
   }
 
-  @Test func thePlanNamesTheLineThatKeepsASearchExplicit() async throws {
+  @Test(.needs(.linux)) func thePlanNamesTheLineThatKeepsASearchExplicit() async throws {
     let outcome = try await run("--safety --network-sets always --verbose -D scans=true")
     let reason = #"because property "addressed" loops over a network, or uses it as a whole (mailing.swift:26)"#
     #expect(outcome.code == 0 && words(outcome).contains("no network sets, \(reason)"), "\(outcome.output)")

@@ -58,7 +58,7 @@ import Testing
     try workspace.write(name, try workspace.contents(of: name).replacing(old, with: new))
   }
 
-  @Test func trapsAreLocatedAndEditsAreNoticed() async throws {
+  @Test(.needs(.linux)) func trapsAreLocatedAndEditsAreNoticed() async throws {
     let first = try await workspace.run(Self.specification)
     #expect(first.code == 75, "\(first.errors)")
     #expect(first.errors.contains("building "))

@@ -21,10 +21,13 @@ import Testing
   /// The files whose examples need the optimised build, either to identify a kind of trap or to run out of memory.
   private static let optimized: Set = ["listed.swift", "running.swift"]
 
-  @Test(arguments: try Set(Example.all().map(\.file)).subtracting(optimized).sorted())
+  /// The files whose examples need the clock and random numbers to be watched.
+  private static let watched: Set<String> = Switches.imitatesMacOS ? ["collections.swift"] : []
+
+  @Test(arguments: try Set(Example.all().map(\.file)).subtracting(optimized).subtracting(watched).sorted())
   func saysWhatTheTableSays(file: String) async throws { try await compare(file, environment: [:]) }
 
-  @Test(arguments: optimized.sorted())
+  @Test(.needs(.linux), arguments: optimized.sorted())
   func optimizedBuildSaysWhatTheTableSays(file: String) async throws {
     if file == Fixture.running.name { try await Library.compiled.wait(for: .running) }
     try await compare(file, environment: Workspace.optimized)

@@ -88,7 +88,7 @@ import Testing
     #expect(replayed.output.contains("  deadlock\n      1. Initial state\n           n: 0\n      2. Up\n"))
   }
 
-  @Test func fault() async throws {
+  @Test(.needs(.linux)) func fault() async throws {
     let found = try await Library.run(.faults, "--model", "index")
     let replayed = try await Library.run(.faults, "--replay", try #require(found.token))
     let location = try #require(found.output.firstMatch(of: /\w+\.swift:\d+/)).output

@@ -56,7 +56,7 @@ import Testing
         """)
   }
 
-  @Test func anUnknownInstructionEndsTheTrace() async throws {
+  @Test(.needs(.linux)) func anUnknownInstructionEndsTheTrace() async throws {
     try await installUnknownInstruction()
 
     let outcome = try await runWithSharedCache(Self.check)

@@ -63,7 +63,7 @@ import Testing
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
   }
 
-  @Test func ourHasherAgreesWithTheStandardLibrary() async throws {
+  @Test(.needs(.linux)) func ourHasherAgreesWithTheStandardLibrary() async throws {
     let workspace = try Workspace()
     try workspace.write("names.swift", Self.specification)
     let outcome = try await workspace.run("names.swift", "--no-self-check", environment: Workspace.optimized)

@@ -117,10 +117,13 @@ import Testing
   }
 
   /// The stored states hold networks whose links come from addresses, networks without a capacity, or both.
-  @Test(arguments: [
-    ("letters", [477, 1087, 9]), ("preloaded", [170, 311, 7]), ("writes", [1380, 5157, 12]), ("regions", [52, 91, 7]),
-    ("gossip", [124, 351, 7]),
-  ])
+  @Test(
+    .needs(.linux),
+    arguments: [
+      ("letters", [477, 1087, 9]), ("preloaded", [170, 311, 7]), ("writes", [1380, 5157, 12]),
+      ("regions", [52, 91, 7]),
+      ("gossip", [124, 351, 7]),
+    ])
   func resumesASearchOfNetworks(model: String, counts: [Int]) async throws {
     try await expect(counts, resuming: model, of: .seventh)
   }

@@ -6,7 +6,7 @@ import Testing
 ///
 /// The tests run one after the other, so that each specification is compiled once.
 @Suite(.timed, .serialized) struct ProgramTests {
-  @Test(arguments: Release.all)
+  @Test(.needs(.linux), arguments: Release.all)
   func commandLines(release: Release) async throws {
     let commands = try ReleasedCommand.all(in: "commands.json", of: release).filter { $0.needsSolver != true }
     // A release does not repeat the command lines of earlier releases.
@@ -17,7 +17,7 @@ import Testing
     for command in commands where !command.needsPython { try await command.check(release) }
   }
 
-  @Test(arguments: Release.all)
+  @Test(.needs(.linux), arguments: Release.all)
   func replayTokens(release: Release) async throws {
     let commands = try ReleasedCommand.all(in: "replays.json", of: release)
     try #require(!commands.isEmpty)

@@ -46,7 +46,7 @@ import Testing
     }
   }
 
-  @Test func optimisedSearchAgreesWithTheInterpreter() async throws {
+  @Test(.needs(.linux)) func optimisedSearchAgreesWithTheInterpreter() async throws {
     let seeds = Seeds(Self.seeds.prefix(Scale.factor), time: nil)
     while let batch = await seeds.next(Self.batchSize) {
       let runs = [["--tables", "never"], ["--tables", "always"]] + (1...3).map { ["--table-rows", "\($0)"] }
