@@ -1,4 +1,5 @@
 import DistCheckLogs
+import DistCheckSystem
 import TestSupport
 import Testing
 
@@ -166,7 +167,11 @@ import Testing
     "process,type,f,value\n0,invoke,write,VALUE",
   ]) func deepNestingIsRefusedAsSuch(text: String) {
     let value = String(repeating: "[", count: 5_000) + String(repeating: "]", count: 5_000)
-    let error = #expect(throws: LogError.self) { try RecordedHistory(parsing: text.replacing("VALUE", with: value)) }
+    // The command reads on a large stack. A test's own stack has only 512 kB on macOS.
+    let result = SystemThread.withLargeStack {
+      Result<RecordedHistory, any Error> { try RecordedHistory(parsing: text.replacing("VALUE", with: value)) }
+    }
+    let error = #expect(throws: LogError.self) { try result.get() }
     #expect(error?.description.contains("nested more than") == true)
   }
 

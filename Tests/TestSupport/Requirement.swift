@@ -59,7 +59,9 @@ package struct Requirement: Sendable {
 
   /// The transition cache, line numbers for evaluation errors and the allocation notes need a Linux
   /// toolchain's LLVM tools. Clocks and random numbers can be watched only on Linux.
-  package static let linux = Requirement(name: "Linux") {
+  package static let linux = Requirement(name: "Linux") { isLinux }
+
+  package static var isLinux: Bool {
     #if os(Linux)
       !Switches.imitatesMacOS
     #else

@@ -390,7 +390,8 @@ import Testing
       .firstOnly: "side effect", .nesting: "nests", .manyRemovals: "too many", .countAfterSending: "growing",
       .shortCircuit: "fails on some", .chance: "random number",
     ]
-    for kind in Misuse.Kind.allCases {
+    // Only on Linux can a search see that a step draws a random number.
+    for kind in Misuse.Kind.allCases where kind != .chance || Requirement.isLinux {
       let sets = check(try Misuse(kind: kind).lowered()) { _ in }
       let explicit = check(try Misuse(kind: kind).lowered()) { $0.use = .never }
       let reason = try #require(sets.facts.networkSets?.obstacle?.reason, "\(kind)")
