@@ -98,6 +98,14 @@ import Testing
       #expect(!result.description.contains("did not finish"))
     }
 
+    /// A clock moves backwards only in a process in which no model has read the starting time, or started a thread.
+    @Test func aWaitEndsWhenTheClockIsMovedToItsBeginning() async {
+      await #expect(processExitsWith: .success) {
+        alarm(300)
+        try ClockTests().aWaitInAStepIsNotProlonged()
+      }
+    }
+
     @Test func aFrequentLogDoesNotHideALateGuard() throws {
       let deadline = Date() + 3_600
       let machine = Machine(Holder(field: 0)) {

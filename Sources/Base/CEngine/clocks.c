@@ -202,7 +202,9 @@ static int intercept_clock(clockid_t id, struct timespec *result) {
   // Dispatch hands its deadlines to other threads, which would wait for the real clock to reach them.
   if (shift != 0 && ce_has_started_thread() && is_in_dispatch(__builtin_return_address(0))) shift = 0;
 
-  int64_t time = startingTimes[id] + shift < 0 ? 0 : startingTimes[id] + shift;
+  // Dispatch takes a time of 0 or 1 ns for "forever", and a wait until then would never end.
+  const int64_t earliest = 1000;
+  int64_t time = shift < 0 && startingTimes[id] + shift < earliest ? earliest : startingTimes[id] + shift;
   waiting *state = waiting_of_this_evaluation();
   if (++state->reads > mostReads) begin_waiting();
   if (state->start != 0) time += ce_real_time() - state->start;
