@@ -1,4 +1,5 @@
 import DistCheckDriver
+import DistCheckKernel
 import DistCheckReporting
 import TestSupport
 import Testing
@@ -100,7 +101,7 @@ import Testing
     #expect(Attempt.Reason(fault) == nil)
 
     fault.message = "no room"
-    fault.capacityOfFullNetwork = 32
+    fault.capacityError = CapacityError(.network, capacity: 32)
     #expect(Attempt.Reason(Report.Fault(json: fault.json)) == .networkIsFull(capacity: 32))
   }
 }

@@ -1,29 +1,36 @@
+import DistCheckKernel
 import TestSupport
 import Testing
 
 @testable import DistCheckReporting
 
 @Suite(.timed) struct TraceHintTests {
-  @Test(arguments: [
-    (["strong fairness of A", "weak fairness of B", "weak fairness of A B"], #".fairness(.weak, of: "B", "A B")"#),
-    (["strong fairness of each A, here A(c0)"], #".fairness(.strong.each, of: "A")"#),
-    (["weak fairness of B for each caller (.weak.eachCaller), here c0"], #".fairness(.weak.eachCaller, of: "B")"#),
-  ])
-  func fairness(exclusions: [String], code: String) {
-    #expect(TraceHint.fairness(excluding: exclusions, actions: ["A", "B", "A B"]).map(\.code) == [code])
+  @Test func theWeakestFairnessIsSuggested() {
+    func code(_ remedies: (String, Bool, FairnessRemedy.Scope)...) -> [String?] {
+      TraceHint.fairness(remedies.map { FairnessRemedy(action: $0, isStrong: $1, scope: $2) }).map(\.code)
+    }
+
+    #expect(
+      code(("A", true, .action), ("B", false, .action), ("A B", false, .action))
+        == [#".fairness(.weak, of: "B", "A B")"#])
+    #expect(code(("A", true, .each)) == [#".fairness(.strong.each, of: "A")"#])
+    #expect(code(("A", false, .each), ("B", false, .eachCaller)) == [#".fairness(.weak.eachCaller, of: "B")"#])
+    #expect(code().isEmpty)
   }
 
   @Test func aConstraintNeedsAPlainField() {
-    func hints(_ message: String) -> [TraceHint] {
+    func hints(_ container: CapacityError.Container, in field: String?) -> [TraceHint] {
       let state = JSON.object(["net": JSON.array([]), "inbox": JSON.object(["0": JSON.array([])])])
-      let trace = Report.Trace(steps: [Report.Step(state: state)])
-      return TraceHint.capacity(Report.Fault(message: message, trace: trace))
+      var fault = Report.Fault(message: "no room", trace: Report.Trace(steps: [Report.Step(state: state)]))
+      fault.capacityError = CapacityError(container, capacity: 2)
+      fault.capacityError?.field = field
+      return TraceHint.capacity(fault)
     }
 
-    #expect(hints("a network of capacity 2 is full (net)").last?.code?.contains("s.net.count <= 2") == true)
-    #expect(hints("a queue of capacity 2 is full (inbox)").map(\.code) == [nil])
-    #expect(hints("get has more requests in flight than its capacity of 2").first?.text.hasSuffix("to 4") == true)
-    #expect(hints("a queue of capacity 2 is full (a or b)").isEmpty)
+    #expect(hints(.network, in: "net").last?.code?.contains("s.net.count <= 2") == true)
+    #expect(hints(.queue, in: "inbox").map(\.code) == [nil])
+    #expect(hints(.network, in: "get").first?.text.hasSuffix("to 4") == true)
+    #expect(hints(.queue, in: nil).isEmpty)
   }
 
   @Test func onlyAnUnexpectedDeadlockGetsHints() {

@@ -85,11 +85,14 @@ static void failWith(const char *bytes, size_t count) {
 
     char message[sizeof text + 64];
     int length = snprintf(message, sizeof message, "%s%s%s", kinds[index][1], *rest == 0 ? "" : ": ", rest);
+    ce_fault place = {.isInEvaluation = ce_crossings & 1};
     if (placeEnd != NULL && !startsWith(text, "Swift/") && !startsWith(text, "CheckedSpecification/")) {
-      snprintf(message + length, sizeof message - (size_t)length, " (at %.*s)", (int)(placeEnd - text), text);
+      static _Thread_local char origin[256];
+      snprintf(origin, sizeof origin, "%.*s", (int)(placeEnd - text), text);
+      snprintf(message + length, sizeof message - (size_t)length, " (at %s)", origin);
+      place.origin = origin;
     }
 
-    ce_fault place = {.isInEvaluation = ce_crossings & 1};
     ce_note_frames(&place, 0);
     ce_begin_failure_at(&place);
     funlockfile(filter);

@@ -74,9 +74,7 @@ struct JSONParser<Grammar: JSONGrammar> {
   private mutating func open(_ kind: JSONText.Kind, _ tokens: inout [Token], _ level: Int) throws(Failure) -> Int {
     // The lenient grammar allows deeper nesting, because it parses reports, which embed values from logs.
     let maxLevels = JSONText.mostLevels * (Grammar.isStrict ? 1 : 2)
-    guard level < maxLevels else {
-      throw failure("the value is nested more than \(maxLevels) levels deep")
-    }
+    guard level < maxLevels else { throw .tooDeep(at: offset, limit: maxLevels) }
     tokens.append(Token(kind: kind, start: Int32(offset), end: 0, next: 0))
     offset += 1
     skipSpace()

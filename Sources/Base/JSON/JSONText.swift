@@ -30,6 +30,14 @@ public struct JSONText {
     public var reason: String
     /// The byte offset, from 0.
     public var place: Int
+    /// Whether the text may be valid, but exceeds the limit on nesting.
+    package private(set) var isTooDeep: Bool = false
+
+    package static func tooDeep(at place: Int, limit: Int = mostLevels) -> Self {
+      var failure = Self(reason: "the value is nested more than \(limit) levels deep", place: place)
+      failure.isTooDeep = true
+      return failure
+    }
 
     public init(reason: String, place: Int) {
       self.reason = reason

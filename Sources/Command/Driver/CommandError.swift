@@ -9,7 +9,11 @@ package struct CommandError: Error {
   package var reason: String
   /// Lines that follow the message.
   package var details: [String] = []
+  /// The file and the line with which the message begins, if it names a line.
+  package var place: (file: String, line: Int)?
   package var isAboutCheckpoint = false
+  /// Whether the error is that a Swift file declares no specification.
+  var lacksSpecification: Bool = false
   /// The compiler's errors, if a file does not compile. They have been printed already, and are kept for the reports.
   package var compileErrors: [CompileError] = []
 
@@ -17,6 +21,12 @@ package struct CommandError: Error {
     self.status = status
     self.message = message
     self.reason = reason ?? message
+  }
+
+  /// An error whose message begins with `FILE:LINE`.
+  package init(_ status: Status, in file: String, line: Int, _ message: String) {
+    self.init(status, "\(file):\(line): \(message)")
+    place = (file, line)
   }
 
   package static var noReport: Self { Self(.internalError, "the compiled specification returned no report") }
@@ -57,6 +67,7 @@ extension CommandError {
     var event = RunEvent.NotChecked(
       specification: file, model: model, constants: constants, values: values, exitCode: status.rawValue,
       message: message)
+    event.line = place?.file == file ? place?.line : nil
     event.compileErrors = compileErrors
     return event
   }

@@ -11,10 +11,9 @@ extension ModelRun {
       case .inconclusive: .inconclusive
       }
     let name = report.logs.joined(separator: ", ")
-    let headline = report.headline(.plain)
     self.init(
       specification: report.specification, model: name, status: status,
-      verdict: String(headline.trimmingPrefix("\(name): ")))
+      verdict: report.outcome(.plain))
     constants = report.constants
     remarks = report.fileLines + report.remarks
     seconds = report.seconds

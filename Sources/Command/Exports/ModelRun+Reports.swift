@@ -11,7 +11,7 @@ extension ModelRun {
       report.expectation.isMet ? .passed : report.verdict == .inconclusive ? .inconclusive : .failed
     isOpen = report.isOpen
     failsAsExpected = status == .passed && [.violated, .specificationError].contains(report.verdict)
-    verdict = Self.verdict(report.headline(.plain), of: report.model)
+    verdict = report.outcome(.plain)
     remarks = [report.counts()] + report.quantityLines(.plain) + report.remarks(.plain)
     remarks += resumeCommand.map { ["continue with: \($0)"] } ?? []
     seconds = report.seconds + (report.markov?.seconds ?? 0)
@@ -64,14 +64,16 @@ extension ModelRun {
     if report.verdict == .violated {
       for property in report.properties where property.verdict == .violated {
         // An expected violation is not a finding.
-        if report.expectation.outcome == Self.violation(property.kind, property.name) { continue }
-        addViolation(property.kind, property.name, line: property.line, file: property.file, property.trace)
+        if report.expectation.expectsViolation(of: property.name, kind: property.kind) { continue }
+        addViolation(
+          property.kind, property.name, line: property.line, file: property.file, property.trace,
+          isDisabledStep: report.scenario?.disabledStep != nil)
       }
     }
 
     for quantity in quantities where quantity.verdict == .violated {
+      if report.expectation.expectsViolation(of: quantity.name) { continue }
       let violation = "violates \"\(quantity.name)\""
-      if report.expectation.outcome == violation { continue }
       findings.append(
         Finding(
           rule: "quantity", message: "\(violation): \(quantity.valueText() + quantity.claimText)",
@@ -107,7 +109,7 @@ extension ModelRun {
       report.expectation.isMet && !isInterrupted
       ? .passed : report.verdict == .inconclusive ? .inconclusive : .failed
     failsAsExpected = status == .passed && [.violated, .specificationError].contains(report.verdict)
-    verdict = Self.verdict(report.headline(.plain), of: report.model)
+    verdict = report.outcome(.plain)
     remarks = report.counts() + report.quantities.text(.plain) + report.remarks(.plain)
     quantities = report.quantities
     seconds = report.seconds
@@ -170,18 +172,10 @@ extension ModelRun {
       return
     }
 
-    // The message begins with the file, and with the line where that is known.
-    var message = model.message[...]
-    var line: Int?
-    if message.hasPrefix("\(model.specification):") {
-      message = message.dropFirst(model.specification.count + 1)
-      if let number = message.prefixMatch(of: #/(\d+):/#) {
-        line = Int(number.output.1)
-        message = message[number.range.upperBound...]
-      }
-    }
-    message = message.drop { $0 == " " }
-    findings = [Finding(rule: "not-checked", message: String(message), line: line, trace: nil)]
+    // A finding has its own place for the file and the line.
+    let location = "\(model.specification):" + (model.line.map { "\($0):" } ?? "")
+    let message = model.message.trimmingPrefix(location).drop { $0 == " " }
+    findings = [Finding(rule: "not-checked", message: String(message), line: model.line, trace: nil)]
   }
 
   /// A replayed execution.
@@ -205,11 +199,6 @@ extension ModelRun {
 
   // MARK: Parts
 
-  private static func verdict(_ headline: String, of model: String) -> String {
-    headline.hasPrefix("\(model): ") ? String(headline.dropFirst(model.count + 2)) : headline
-  }
-
-  /// Uses the same words as an expected outcome, so that the two strings can be compared.
   private static func violation(_ kind: CheckResult.Property.Kind, _ name: String) -> String {
     kind == .deadlock ? "deadlocks" : "violates \"\(name)\""
   }
@@ -217,10 +206,12 @@ extension ModelRun {
   /// Adds a finding such as `violates "consistent" because phase[rm1] = aborted`. If the property has no source line,
   /// the finding uses the line of the last step's action.
   private mutating func addViolation(
-    _ kind: CheckResult.Property.Kind, _ name: String, line: Int?, file: String?, _ trace: Report.Trace?
+    _ kind: CheckResult.Property.Kind, _ name: String, line: Int?, file: String?, _ trace: Report.Trace?,
+    isDisabledStep: Bool = false
   ) {
     var message = Self.violation(kind, name)
-    if let reason = trace?.reasons.first, reason.hasPrefix("because ") { message += " \(reason)" }
+    // If no step can happen, the reasons say what would enable one, and do not continue this sentence.
+    if kind != .deadlock && !isDisabledStep, let reason = trace?.reasons.first { message += " \(reason)" }
     let action = actions.first { $0.name == trace?.steps.last?.action }
     findings.append(
       Finding(

@@ -16,6 +16,8 @@ package final class ScriptRun {
     package var claim: String
     package var location: SourceLocation
     package var reasons: [String]
+    /// The step that is not enabled, if that is the obstacle.
+    var step: String?
   }
 
   private static let maxCandidates = 10_000
@@ -107,7 +109,7 @@ package final class ScriptRun {
     let execution = candidates[0].execution
     obstacle = Obstacle(
       claim: "step \(execution.path.choices.count + 1), \(text), is enabled", location: location,
-      reasons: execution.reasons(against: text))
+      reasons: execution.reasons(against: text), step: text)
   }
 
   private func fail(_ choice: Path.Choice, after execution: GuidedExecution) {
@@ -162,6 +164,7 @@ package final class ScriptRun {
     if let obstacle {
       var trace = trace(candidates[0].execution.path)
       trace?.reasons = obstacle.reasons
+      result.disabledScenarioStep = obstacle.step
       result.properties.append(.violatedClaim(obstacle.claim, at: obstacle.location, trace))
       result.verdict = .violated
       return result

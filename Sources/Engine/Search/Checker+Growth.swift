@@ -14,15 +14,17 @@ extension Checker {
     var checker = self
     var remark = growth.remark
     // The ranks of a distributed search must all have the same bounds.
-    if world == nil && bounds.extent.isUnbounded && bounds.timeout == nil {
+    let stopsEarly = world == nil && bounds.extent.isUnbounded && bounds.timeout == nil
+    if stopsEarly {
       checker.bounds.extent = SearchExtent(maxDepth: growth.safeDepth, maxStates: Self.statesDespiteGrowth)
-      // A report stores its remarks as plain text, so `InconclusiveHeadline` recognises this remark by its first words.
       remark = "the search has stopped early (set --max-states to go further), because \(remark)"
     }
 
     var result = try search(checker)
     if result.verdict == .inconclusive && !result.isComplete {
       result.remarks.append((system.actions[growth.action].location, remark))
+      result.facts.growingField = growth.field
+      result.facts.isStoppedForGrowth = stopsEarly
     }
     return result
   }

@@ -6,6 +6,8 @@ import DistCheckKernel
 /// state that it knows. The result is only a suspicion, and never decides whether a property holds.
 package final class GrowthProbe {
   package struct Growth {
+    /// The path of the field, without indices.
+    package var field: String
     /// Names the field, and gives a state constraint that limits it.
     package var remark: String
     /// The index of the action that last made the state larger.
@@ -69,8 +71,9 @@ package final class GrowthProbe {
         records += 1
         sinceRecord = 0
         if records == Self.neededRecords || isHuge {
+          let field = GrowingField(in: system.layout, at: state, initial: initial)
           return Growth(
-            remark: remark(on: state, depth: depth, initial), action: action, safeDepth: isHuge ? depth : 4 * depth)
+            field: field.name, remark: remark(on: field, depth: depth), action: action, safeDepth: isHuge ? depth : 4 * depth)
         }
       }
       for step in scan.steps(from: state) {
@@ -80,8 +83,7 @@ package final class GrowthProbe {
     return nil
   }
 
-  private func remark(on state: [UInt64], depth: Int, _ initial: PooledSizes.Table) -> String {
-    let field = GrowingField(in: system.layout, at: state, initial: initial)
+  private func remark(on field: GrowingField, depth: Int) -> String {
     let advice = field.condition.map { "func constraint(_ s: State) -> Bool { \($0) }" }
     // A nested field may be private, which reflection cannot detect. Warn that the suggested constraint could not read
     // it.

@@ -133,7 +133,8 @@ package final class GrowthWalk {
   }
 
   private func note(_ error: EvaluationError) {
-    exceededCapacity = max(exceededCapacity, error.capacityOfFullNetwork ?? 0)
+    guard let full = error.capacityError, full.container == .network else { return }
+    exceededCapacity = max(exceededCapacity, full.capacity)
   }
 
   // MARK: The result

@@ -167,6 +167,8 @@ public enum Event: ReflectedCodable, Sendable {
     public var fault: String?
     /// The code addresses of the evaluation error, from which the command finds its line.
     package var frames: [UInt64] = []
+    /// See `EvaluationError.origin`.
+    package var origin: String?
 
     public init(trace: Report.Trace?, violated: [String] = [], fault: String? = nil) {
       self.trace = trace
@@ -248,6 +250,8 @@ public enum Event: ReflectedCodable, Sendable {
     public var fault: String?
     /// Code addresses, from which the line can be found.
     public var frames: [UInt64]
+    /// See `EvaluationError.origin`.
+    package var origin: String?
     /// Lines that follow the message, such as the declarations that have to change.
     package var details: [String]?
     /// Whether a checkpoint could not be resumed.

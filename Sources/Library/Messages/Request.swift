@@ -263,9 +263,6 @@ public struct Request: ReflectedCodable, Sendable {
       case missingLines = "missing-lines"
       case unusedOrder = "unused-order"
       case unmappedLines = "unmapped-lines"
-
-      /// The prefix of the note that tells the user which options would accept a log despite its gaps.
-      package static let advice: String = "to accept the log anyway, pass "
     }
 
     package struct Guards: ReflectedCodable, Sendable {

@@ -9,12 +9,12 @@ private struct Container {
   /// If the list is internal to a `Service` or a method, the name of the member that the list implements.
   var content: String?
 
-  /// The prefixes of the error messages that can refer to this container.
-  var subjects: [String] {
+  /// The kinds of error that this list can raise.
+  var kinds: [CapacityError.Container] {
     switch content {
-    case "asked": ["the running calls"]
-    case "handled": ["the handlers", "the leases"]
-    default: list.links != nil ? ["a network"] : list.isOrdered ? ["a log", "a queue"] : ["a bag", "a set"]
+    case "asked": [.calls]
+    case "handled": [.handlers, .leases]
+    default: list.links != nil ? [.network] : list.isOrdered ? [.log, .queue] : [.bag, .set]
     }
   }
 
@@ -42,17 +42,16 @@ private struct Container {
 }
 
 extension CheckResult.Fault {
-  /// The error message. For a capacity error, it also names the field whose capacity is too small.
-  var messageWithField: String {
-    let message = fault.message
-    guard let trace, let system = trace.system, trace.steps.last?.state == nil,
+  /// The lists that may have been full, if this is a capacity error.
+  fileprivate var fullContainers: [Container] {
+    guard let error = fault.capacityError, let trace, let system = trace.system, trace.steps.last?.state == nil,
       let choice = trace.token.path.choices.last
-    else { return message }
+    else { return [] }
 
-    var found = Container.all(in: system.layout).filter {
-      $0.subjects.contains(where: message.hasPrefix) && message.contains("capacity \($0.list.capacity) ")
+    let found = Container.all(in: system.layout).filter {
+      $0.kinds.contains(error.container) && $0.list.capacity == error.capacity
     }
-    guard !found.isEmpty else { return message }
+    guard !found.isEmpty else { return [] }
 
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
@@ -62,14 +61,43 @@ extension CheckResult.Fault {
     // the error.
     _ = succeeds(from: trace.lastState)
     let full = (culprits.isEmpty ? found : culprits).filter { $0.count(in: scan.successors) == $0.list.capacity }
-    found = full.isEmpty ? culprits : full
+    return full.isEmpty ? culprits : full
+  }
+}
+
+extension Report.Fault {
+  /// The report of an evaluation error. A capacity error also names the field whose capacity is too small.
+  ///
+  /// - Parameter declaration: The declaration to blame until the exact line is known.
+  init(_ found: CheckResult.Fault, in specification: String, at declaration: SourceLocation?, trace: Report.Trace?) {
+    self.init(
+      message: found.fault.message, place: found.place, line: declaration?.line, frames: found.fault.frames,
+      trace: trace, file: declaration?.companion(of: specification), capacityError: found.fault.capacityError,
+      origin: found.fault.origin, lacksReason: found.fault.lacksReason)
 
     // The full container may be a local variable of the step, and not a field.
-    guard !found.isEmpty else { return message }
-    let fields = found.map(\.field).withoutRepetitions.joined(separator: " or ")
-    guard found.allSatisfy({ $0.content != nil && $0.list.links != nil }) else { return "\(message) (\(fields))" }
-    let contents = found.compactMap(\.content).withoutRepetitions.joined(separator: " or ")
-    return "\(fields) has more \(contents) in flight than its capacity of \(found[0].list.capacity)"
-      + (contents == "requests" ? "; late requests count too" : "")
+    let containers = found.fullContainers
+    guard let first = containers.first else { return }
+    let names = containers.map(\.field).withoutRepetitions
+    let fields = names.joined(separator: " or ")
+    if names.count == 1 { capacityError?.field = fields }
+
+    guard containers.allSatisfy({ $0.content != nil && $0.list.links != nil }) else {
+      message += " (\(fields))"
+      return
+    }
+    let contents = containers.compactMap(\.content).withoutRepetitions
+    message =
+      "\(fields) has more \(contents.joined(separator: " or ")) in flight than its capacity of \(first.list.capacity)"
+      + (contents == ["requests"] ? "; late requests count too" : "")
   }
+}
+
+extension CapacityError.Container: JSONScalar {}
+
+extension CapacityError: JSONRecord {
+  package static let blank: Self = Self(.network, capacity: 0)
+  package static let keys: [JSONKey<Self>] = [
+    .key("container", \.container), .key("capacity", \.capacity), .key("field", \.field),
+  ]
 }

@@ -35,7 +35,7 @@ struct InconclusiveHeadline {
   }
 
   private var stop: String {
-    let isEarly = report.specificationRemarks.contains { $0.text.hasPrefix("the search has stopped early") }
+    let isEarly = report.facts.isStoppedForGrowth
     return switch report.stopReason {
     case .maxDepth where isEarly, .maxStates where isEarly: "stopped because a collection keeps growing"
     case .maxDepth where report.strategy != .breadthFirst:

@@ -8,13 +8,11 @@ struct Remarks {
   let style: Style
 
   var all: [String] {
-    if let scenario = report.scenario, scenario.trace == nil, report.expectation.outcome == "holds" { return [] }
+    if let scenario = report.scenario, scenario.trace == nil, report.expectation.expectsToHold { return [] }
     // Most models are expected to hold. If such a model does not, the headline already says so, and a remark about the
     // unmet expectation would add nothing.
-    let expectsToHold = report.expectation.outcome == "holds"
-    var remarks = report.expectation.mismatches.filter {
-      report.verdict != .inconclusive && !(expectsToHold && $0.contains(", but it "))
-    }.map { style.red($0) }
+    let isSaid = report.verdict == .inconclusive || report.expectation.expectsToHold && report.verdict != .holds
+    var remarks = isSaid ? [] : report.expectation.mismatches.map { style.red($0) }
 
     func note(_ text: String) { remarks.append(style.dim(text)) }
     func warn(_ text: String) { remarks.append(style.yellow(text)) }
@@ -28,7 +26,7 @@ struct Remarks {
       remarks.append(style.red("no reachable state satisfies \"\(property.name)\""))
     }
     for property in report.properties where property.verdict == .leftOut {
-      guard report.expectation.outcome == "violates \"\(property.name)\"", report.verdict == .holds else { continue }
+      guard report.expectation.expectsViolation(of: property.name), report.verdict == .holds else { continue }
       note("\(report.expectation.phrase), but that property was left out")
     }
 

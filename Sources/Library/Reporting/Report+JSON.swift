@@ -37,6 +37,7 @@ extension Report: JSONRecord {
     .sparse("symmetrySampled", \.facts.isSymmetrySampled) { $0.facts.isSymmetrySampled },
     .sparse("unfinishedWork", \.facts.unfinishedWork), .sparse("sideSeconds", \.facts.sideSeconds),
     .sparse("plan", \.facts.plan), .sparse("flatCollections", \.facts.rewriting),
+    .sparse("stoppedForGrowth", \.facts.isStoppedForGrowth) { $0.facts.isStoppedForGrowth },
     .sparse("mayStopEverywhere", \.facts.mayStopEverywhere) { $0.facts.mayStopEverywhere },
   ]
 
@@ -92,7 +93,9 @@ extension SideWork.Unfinished: JSONRecord {
 
 extension Report.Scenario: JSONRecord {
   package static let blank: Self = Self()
-  package static let keys: [JSONKey<Self>] = [.key("steps", \.steps), .key("trace", \.trace)]
+  package static let keys: [JSONKey<Self>] = [
+    .key("steps", \.steps), .key("trace", \.trace), .sparse("disabledStep", \.disabledStep),
+  ]
 }
 
 extension Report.Expectation: JSONRecord {
@@ -131,8 +134,8 @@ extension Report.Fault: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("message", \.message), .key("place", \.place), .key("line", \.line), .key("trace", \.trace),
-    .sparse("frames", \.frames), .sparse("file", \.file), .sparse("fullNetwork", \.capacityOfFullNetwork),
-    .sparse("lacksReason", \.lacksReason) { $0.lacksReason },
+    .sparse("frames", \.frames), .sparse("file", \.file), .sparse("full", \.capacityError),
+    .sparse("origin", \.origin), .sparse("lacksReason", \.lacksReason) { $0.lacksReason },
   ]
 }
 

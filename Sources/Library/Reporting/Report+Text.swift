@@ -2,7 +2,10 @@ import DistCheckKernel
 
 extension Report {
   /// One line with the verdict, whether it was expected, and whether the search can miss violations.
-  public func headline(_ style: Style) -> String {
+  public func headline(_ style: Style) -> String { "\(style.bold(model)): \(outcome(style))" }
+
+  /// The headline without the model's name.
+  package func outcome(_ style: Style) -> String {
     let lossy = loss == nil ? "" : " in a lossy search"
     let found =
       switch verdict {
@@ -12,10 +15,10 @@ extension Report {
       case .violated: violation + lossy + fromStart + inEnvironment
       case .specificationError:
         // Without a trace, only the headline can say where the error happened.
-        "fails\(lossy): \(fault.map(failure) ?? "")"
+        "fails\(lossy): \(fault.map { "\($0.place): \($0.message)" } ?? "")"
       case .inconclusive: InconclusiveHeadline(report: self).text
       }
-    let colored =
+    return
       if expectation.isMet {
         style.green(found) + (verdict == .holds || expectation.outcome.isEmpty ? "" : style.dim(" (as expected)"))
       } else if verdict == .inconclusive {
@@ -23,14 +26,6 @@ extension Report {
       } else {
         verdict == .holds ? found : style.red(found)
       }
-    return "\(style.bold(model)): \(colored)"
-  }
-
-  /// The error message, prefixed with the action or property that failed if there is no trace to show that. A message
-  /// such as "it is not symmetric" always gets the prefix, so that the reader knows what "it" refers to.
-  private func failure(_ fault: Fault) -> String {
-    let hasPronoun = ["it ", "its result "].contains(where: fault.message.hasPrefix)
-    return fault.trace == nil || hasPronoun ? "\(fault.place): \(fault.message)" : fault.message
   }
 
   private var holds: String { hasAnyMessages ? "holds for any number of messages" : "holds" }
@@ -75,7 +70,7 @@ extension Report {
 
   /// Whether the model has neither passed nor failed: it has no verdict, or its expected violation was skipped.
   package var isOpen: Bool {
-    verdict == .inconclusive || verdict == .holds && expectation.isMet && expectation.outcome != "holds"
+    verdict == .inconclusive || verdict == .holds && expectation.isMet && !expectation.expectsToHold
   }
 
   /// The verdict in a few words, for a table.
@@ -91,10 +86,8 @@ extension Report {
   private var violation: String {
     let name = violatedProperty?.name ?? violatedQuantity?.name ?? ""
     if let scenario, scenario.trace == nil {
-      let step = "step \(scenario.steps + 1), "
-      let isStep = name.hasPrefix(step) && name.hasSuffix(", is enabled")
-      return "does not happen as written: "
-        + (isStep ? "\(name.dropLast("enabled".count))not enabled" : "\"\(name)\" is false")
+      let disabled = scenario.disabledStep.map { "step \(scenario.steps + 1), \($0), is not enabled" }
+      return "does not happen as written: " + (disabled ?? "\"\(name)\" is false")
     }
     return switch violatedProperty?.kind {
     case .deadlock: "deadlock"

@@ -85,6 +85,8 @@ public struct Report: Equatable, Sendable {
     package var steps: Int = 0
     /// Nil if the scenario did not run to its end.
     package var trace: Trace?
+    /// The next step of the scenario, if it is not enabled.
+    package var disabledStep: String?
   }
 
   public struct Property: Equatable, Sendable {
@@ -129,8 +131,9 @@ public struct Report: Equatable, Sendable {
     public var trace: Trace?
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
-    /// See `EvaluationError.capacityOfFullNetwork`. Only the command reads this, to decide whether to search again.
-    package var capacityOfFullNetwork: Int?
+    package var capacityError: CapacityError?
+    /// See `EvaluationError.origin`. The command turns it into a file and a line.
+    package var origin: String?
     /// See `EvaluationError.lacksReason`. The command then looks for the reason.
     package var lacksReason: Bool = false
   }
@@ -151,6 +154,12 @@ public struct Report: Equatable, Sendable {
       self.mismatches = mismatches
     }
     public var isMet: Bool { mismatches.isEmpty }
+
+    package var expectsToHold: Bool { outcome == "holds" }
+
+    package func expectsViolation(of name: String, kind: CheckResult.Property.Kind = .always) -> Bool {
+      outcome == (kind == .deadlock ? "deadlocks" : "violates \"\(name)\"")
+    }
   }
 
   public struct Trace: Equatable, Sendable {
@@ -295,12 +304,9 @@ extension Report {
         isImplicit: $0.isImplicit, file: $0.location.companion(of: specification))
     }
     fault = result.fault.map {
-      let location = $0.location ?? $0.action.map { result.actions[$0].location }
-      return Fault(
-        message: $0.messageWithField, place: $0.place, line: location?.line, frames: $0.fault.frames,
-        trace: $0.trace.map { Trace(counterexample: $0, isAbridged: abridgesTraces) },
-        file: location?.companion(of: specification), capacityOfFullNetwork: $0.fault.capacityOfFullNetwork,
-        lacksReason: $0.fault.lacksReason)
+      Fault(
+        $0, in: specification, at: $0.location ?? $0.action.map { result.actions[$0].location },
+        trace: $0.trace.map { Trace(counterexample: $0, isAbridged: abridgesTraces) })
     }
 
     faults = result.faults
@@ -321,7 +327,9 @@ extension Report {
           file: omission.location.companion(of: specification)))
     }
     quantities = result.scenarioSteps == nil ? result.questions.map { Quantity($0) } : []
-    scenario = result.scenarioSteps.map { Scenario(steps: $0, trace: result.scenarioTrace.map { Trace($0) }) }
+    scenario = result.scenarioSteps.map {
+      Scenario(steps: $0, trace: result.scenarioTrace.map { Trace($0) }, disabledStep: result.disabledScenarioStep)
+    }
     self.allocations = allocations.map { Allocation(place: $0.place, line: nil, frames: $0.frames) }
   }
 
@@ -358,9 +366,7 @@ extension Report {
   /// one with the shortest counterexample.
   public var violatedProperty: Property? {
     let violated = properties.filter { $0.verdict == .violated }
-    func isExpected(_ property: Property) -> Bool {
-      expectation.outcome == (property.kind == .deadlock ? "deadlocks" : "violates \"\(property.name)\"")
-    }
+    func isExpected(_ property: Property) -> Bool { expectation.expectsViolation(of: property.name, kind: property.kind) }
     func length(_ property: Property) -> Int { property.trace?.length ?? Int.max }
     return violated.first(where: isExpected) ?? violated.min { length($0) < length($1) }
   }

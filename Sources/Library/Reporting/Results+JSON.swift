@@ -54,7 +54,16 @@ extension CheckResult.Temporal: JSONRecord {
     productStates: 0, isCut: false, isVacuous: false, needs: nil, excludedBy: [], obstacle: nil)
   package static let keys: [JSONKey<Self>] = [
     .key("productStates", \.productStates), .key("cut", \.isCut), .key("vacuous", \.isVacuous), .key("needs", \.needs),
-    .key("excludedBy", \.excludedBy), .key("obstacle", \.obstacle),
+    .key("excludedBy", \.excludedBy), .key("obstacle", \.obstacle), .sparse("remedies", \.remedies),
+  ]
+}
+
+extension FairnessRemedy.Scope: JSONScalar {}
+
+extension FairnessRemedy: JSONRecord {
+  package static let blank: Self = Self(action: "", isStrong: false, scope: .action)
+  package static let keys: [JSONKey<Self>] = [
+    .key("action", \.action), .key("strong", \.isStrong), .key("scope", \.scope),
   ]
 }
 

@@ -1,6 +1,9 @@
 extension SimulationReport {
   /// One line that says what was found, whether that was expected, and that the search was random.
-  public func headline(_ style: Style) -> String {
+  public func headline(_ style: Style) -> String { "\(style.bold(model)): \(outcome(style))" }
+
+  /// The headline without the model's name.
+  package func outcome(_ style: Style) -> String {
     let found =
       switch verdict {
       case .violated:
@@ -10,11 +13,8 @@ extension SimulationReport {
         "inconclusive: no problems found in \(grouped(walks)) random \(walks == 1 ? "walk" : "walks")" + stopped
           + fixedInputs.clause
       }
-    if verdict == .inconclusive {
-      return "\(style.bold(model)): \(expectation.isMet ? found : style.yellow(found))"
-    }
-    let colored = expectation.isMet ? style.green(found) + style.dim(" (as expected)") : style.red(found)
-    return "\(style.bold(model)): \(colored)"
+    if verdict == .inconclusive { return expectation.isMet ? found : style.yellow(found) }
+    return expectation.isMet ? style.green(found) + style.dim(" (as expected)") : style.red(found)
   }
 
   private var inWalk: String { origin.map { " in random walk \(grouped($0.walk))" } ?? "" }

@@ -111,12 +111,9 @@ extension SimulationReport {
         file: $0.location.companion(of: specification))
     }
     fault = result.fault.map {
-      let location = $0.location ?? $0.action.map { result.actions[$0].location }
-      return Report.Fault(
-        message: $0.messageWithField, place: $0.place, line: location?.line, frames: $0.fault.frames,
-        trace: $0.trace.map { Report.Trace(counterexample: $0) }, file: location?.companion(of: specification),
-        capacityOfFullNetwork: $0.fault.capacityOfFullNetwork,
-        lacksReason: $0.fault.lacksReason)
+      Report.Fault(
+        $0, in: specification, at: $0.location ?? $0.action.map { result.actions[$0].location },
+        trace: $0.trace.map { Report.Trace(counterexample: $0) })
     }
   }
 

@@ -29,10 +29,12 @@ extension VerificationReport {
 
   private var source: String { (logs.count > 4 ? [logs[0], "…", logs.last!] : logs).joined(separator: ", ") }
 
-  package func headline(_ style: Style) -> String {
+  package func headline(_ style: Style) -> String { "\(style.bold(source)): \(outcome(style))" }
+
+  /// The headline without the names of the logs.
+  package func outcome(_ style: Style) -> String {
     func at(_ place: Place?) -> String? { place?.text(withFile: logs.count > 1) }
-    let found =
-      switch verdict {
+    return switch verdict {
       case .accepted: style.green("accepted")
       case .rejected: style.red("rejected at \(at(rejection?.place) ?? "its beginning")")
       case .violated: style.red("violates \"\(broken?.property ?? "")\" at \(at(broken?.place) ?? "its beginning")")
@@ -40,7 +42,6 @@ extension VerificationReport {
       case .specificationError:
         style.red("the specification fails at \(at(fault?.place) ?? ""): \(fault?.part ?? ""): \(fault?.message ?? "")")
       }
-    return "\(style.bold(source)): \(found)"
   }
 
   private var reason: String {

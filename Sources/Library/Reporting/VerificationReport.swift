@@ -60,6 +60,8 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   public var ordering = Ordering()
   /// Sentences about assumptions, and about input that was left out or not understood.
   public var notes: [String] = []
+  /// The values of `--allow` with which the log would be accepted. The command turns them into a note.
+  package var unallowedGaps: [String] = []
   /// The last events of the log, for the diagram that `--html` draws.
   package var timeline: [Moment] = []
 
@@ -67,7 +69,7 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   private enum CodingKeys: CodingKey {
     case specification, mapping, logs, verdict, stopReason, strategy, lines, skippedLines, states, mostStates, seconds,
       peakMemory, names, beginsAsSpecified, limit, fieldsNotRead, fieldsNotFound, possiblyBroken, broken, rejection,
-      fault, coverage, goals, graph, files, ordering, notes, timeline
+      fault, coverage, goals, graph, files, ordering, notes, unallowedGaps, timeline
   }
 
   public struct Names: ReflectedCodable, Equatable, Sendable {

@@ -283,6 +283,7 @@ final class Proof {
       let note =
         "a run reaches an evaluation error, and the proof treats the failing step as disabled: \(error)\(exception)"
       if !result.notes.contains(note) { result.notes.append(note) }
+      if fault.fault.capacityError?.container.isUnlimitedInProofs ?? false { result.capacityNotes.append(note) }
     }
     if checked.isComplete && checked.fault == nil { findings[index] = Prover.Finding(isViolated: false) }
     return false
@@ -351,17 +352,18 @@ final class Proof {
   }
 
   private func note(_ failures: [Failure], of part: String, ask: (Term) -> SolverAnswer) {
-    var conditions: [(message: String, line: Int?, term: Term)] = []
+    var conditions: [(message: String, line: Int?, term: Term, isAboutCapacity: Bool)] = []
     for failure in failures {
       let message = failure.message ?? "arithmetic overflow, index out of range or failed precondition"
       let line = formulas.line(of: failure.location)
       if let known = conditions.firstIndex(where: { $0.message == message && $0.line == line }) {
         conditions[known].term = terms.or(conditions[known].term, failure.condition)
       } else {
-        conditions.append((message, line, failure.condition))
+        conditions.append((message, line, failure.condition, failure.fullContainer?.isUnlimitedInProofs ?? false))
       }
     }
-    for (message, line, term) in conditions where !ask(term).isImpossible && !isStopped() {
+    for (message, line, term, isAboutCapacity) in conditions where !ask(term).isImpossible && !isStopped() {
+      if isAboutCapacity { result.capacityFailures.append(result.failures.count) }
       result.failures.append((part, message, line))
     }
   }

@@ -66,6 +66,9 @@ public struct Prover {
     public var found: [String] = []
     /// The evaluation errors that the proved invariants do not exclude.
     public var failures: [(action: String, message: String, line: Int?)] = []
+    /// The elements of `failures`, by index, and the `notes` that are about a full network or set of values.
+    package var capacityFailures: [Int] = []
+    package var capacityNotes: [String] = []
     /// The actions that are disabled in every state that satisfies the proved invariants.
     public var idleActions: [String] = []
     /// The number of action instances.

@@ -12,8 +12,8 @@ public struct LogError: Error, Equatable {
   /// For a damaged line, the greatest number of events that it may have held, or `Int.max` if that is unknown. The
   /// reader can continue after such an error.
   package var lostEvents: Int = 0
-
-  package static let missingField = "the field is missing"
+  /// Whether the line lacks the field at `path`.
+  package var isMissingField: Bool = false
 
   public init(_ reason: String, path: String = "", file: String? = nil, line: Int? = nil) {
     self.reason = reason

@@ -233,7 +233,7 @@ public final class LogReader {
     guard let extras = record.extras, extras.doubt == .foreign else { return false }
     let isKnown = lastForm == .logfmt && forms.contains(.logfmt)
     let isEvent =
-      error.map { extras.wasFound && (isKnown || $0.reason != LogError.missingField) }
+      error.map { extras.wasFound && (isKnown || !$0.isMissingField) }
       ?? (extras.wasFound || extras.wasListed)
     if isEvent { return false }
     if lastForm == .csv { spareHeader = nil }

@@ -268,8 +268,10 @@ public struct LogValue {
   private func existing() throws(LogError) -> Int {
     validate()
     if record.marksUnreadableValues, let error = record.unreadableValue { throw error }
-    guard let token else { throw error(LogError.missingField) }
-    return token
+    if let token { return token }
+    var missing = error("the field is missing")
+    missing.isMissingField = true
+    throw missing
   }
 
   /// Creates an error that includes this value's file, line and field path.

@@ -49,7 +49,7 @@ extension LogVerification {
     let kinds = gaps.map(\.kind) + (isCutOff ? [.cutOff] : [])
     let open = kinds.withoutRepetitions.filter { !request.allowedGaps.contains($0) }
     guard report.verdict == .accepted, !open.isEmpty else { return report }
-    report.notes.append(Request.Verification.Gap.advice + open.map { "--allow \($0.rawValue)" }.joined(separator: " "))
+    report.unallowedGaps = open.map(\.rawValue)
     return Self.inconclusive(report)
   }
 

@@ -37,7 +37,7 @@ import Testing
     #expect(outcome.errors.isEmpty)
 
     for (model, line, place, message) in Self.faults {
-      #expect(outcome.output.contains("\n  \(model): fails: \(message)\n"))
+      #expect(outcome.output.contains("\n  \(model): fails: \(place): \(message)\n"))
       #expect(outcome.output.contains("    faults.swift:\(line): \(place): \(message)\n    replay: "))
     }
   }
@@ -47,7 +47,7 @@ import Testing
     #expect(
       outcome.stableOutput == """
         faults.swift
-          log: fails: a log of capacity 1 is full (log)
+          log: fails: action Log(0): a log of capacity 1 is full (log)
             3 distinct, 4 generated, depth 3, TIME, MEMORY
               1. Initial state
                    n: 254

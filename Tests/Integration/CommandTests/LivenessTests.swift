@@ -101,7 +101,7 @@ import Testing
     #expect(properties.map { $0["kind"] as? String } == ["temporal", "temporal", "deadlock"])
     let temporal = try #require(properties[0]["temporal"] as? [String: Any])
     #expect(
-      temporal.keys.sorted() == ["cut", "excludedBy", "needs", "obstacle", "productStates", "vacuous"])
+      temporal.keys.sorted() == ["cut", "excludedBy", "needs", "obstacle", "productStates", "remedies", "vacuous"])
     #expect(temporal["excludedBy"] as? [String] == ["strong fairness of each Grant, here Grant(0)"])
     let trace = try #require(properties[0]["trace"] as? [String: Any])
     #expect(trace["loop"] as? Int == 1)

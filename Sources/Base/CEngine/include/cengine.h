@@ -280,6 +280,7 @@ enum { CE_FRAMES = 16 };
 typedef struct {
   ce_fault_kind kind;
   const char *message;  // static text from ce_raise, or text from ce_fail that is valid until the thread fails again
+  const char *origin;   // NULL, or the FILE:LINE of a failed assertion in an imported module; valid as long as message
   int64_t values[2];    // the values passed to ce_raise or ce_signal, or the address of a memory fault
   int32_t valueCount;
   uint8_t signal;              // the kind passed to ce_signal

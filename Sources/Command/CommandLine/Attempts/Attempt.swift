@@ -73,6 +73,10 @@ extension Attempt.Reason {
   }
 }
 
+extension Report.Fault {
+  var capacityOfFullNetwork: Int? { capacityError?.container == .network ? capacityError?.capacity : nil }
+}
+
 extension Attempt.Outcome: Sendable where Result: Sendable {}
 
 extension Attempt.Outcome {

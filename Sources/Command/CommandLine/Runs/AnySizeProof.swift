@@ -253,8 +253,9 @@ final class AnySizeProof {
 
     // A capacity limits only the proof for one size, and a larger one would not help the proof for all sizes.
     let count = report.failures.count
-    report.failures.removeAll(where: EvaluationError.mentionsFullNetworkOrSet)
-    report.notes.removeAll(where: EvaluationError.mentionsFullNetworkOrSet)
+    let remarks = report.capacityRemarks
+    report.failures.removeAll(where: remarks.contains)
+    report.notes.removeAll(where: remarks.contains)
     if report.failures.count < count, report.properties.contains(where: { $0.verdict == .proved }) {
       report.notes.append("the proof for this size covers only runs within the capacities of networks and sets")
     }

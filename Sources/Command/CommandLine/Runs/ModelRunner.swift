@@ -232,6 +232,7 @@ struct ModelRunner: Sendable {
     let line = failure.file != nil && companion == nil ? nil : failure.line
     var fault = Report.Fault(message: failure.fault ?? "", line: line, frames: failure.frames)
     fault.file = companion
+    fault.origin = failure.origin
     fault = await locate(fault, in: program)
 
     let path = fault.file ?? file.path
@@ -240,6 +241,7 @@ struct ModelRunner: Sendable {
     let reason = failure.message + fault.message
     var error = CommandError(
       Status(rawValue: failure.code) ?? .internalError, location + model + reason, reason: location + reason)
+    error.place = failure.isInSpecification ? fault.line.map { (path, $0) } : nil
     error.details = failure.details ?? []
     error.isAboutCheckpoint = failure.isAboutCheckpoint ?? false
     return error
@@ -252,7 +254,7 @@ struct ModelRunner: Sendable {
     located.line = nil
     located = await symbolizer.locate(located, in: program, of: file)
     if located.line == nil { located = fault }
-    located.capacityOfFullNetwork = nil
+    located.origin = nil
     located.file = located.file.map { $0.hasPrefix("/") ? Symbolizer.shortened($0) : $0 }
     located.message += UnboundedNetworks.advice(forFull: fault.capacityOfFullNetwork, in: file)
     return located

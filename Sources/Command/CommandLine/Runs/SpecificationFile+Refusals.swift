@@ -6,8 +6,8 @@ extension SpecificationFile {
   func describe(_ refusals: [Refusal]) -> [String] {
     var lines: [(place: Place, reason: String)] = []
     // Report roles only once. Otherwise every statement of a role would get its own message.
-    for refusal in refusals
-    where refusal.reason != Refusal.roles.reason || !lines.contains(where: { $0.reason == refusal.reason }) {
+    let firstRole = refusals.firstIndex { $0.cause == .roles }
+    for (index, refusal) in refusals.enumerated() where refusal.cause != .roles || index == firstRole {
       let place = place(of: refusal)
       if !lines.contains(where: { $0.place == place }) { lines.append((place, refusal.reason)) }
     }

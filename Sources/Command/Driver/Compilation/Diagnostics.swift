@@ -70,10 +70,10 @@ enum Diagnostics {
   }
 
   /// Whether an error only says that a type is unknown, which the compiler reports for everything around a mistake.
-  private static func isConsequence(_ message: Substring) -> Bool {
+  static func isConsequence(_ message: Substring) -> Bool {
     message.hasPrefix("cannot infer ") || message.hasSuffix(" could not be inferred")
       || message.contains(/'KeyPath<[^']*, Value>'/) || message.contains("type '[Action<State>]'")
-      || message.hasSuffix(" requires a contextual type") || message == IsolatedStatements.strayMessage
+      || message.hasSuffix(" requires a contextual type")
       || message.contains(tooComplex)
   }
 }

@@ -13,7 +13,7 @@ struct IsolatedStatements {
   private static let effectOpening: String = " func distcheckEffect() {"
   private static let effectClosing: String = " /*distcheck effect*/ }"
   /// The error message for a statement outside any program, where the compiler cannot infer the statement's types.
-  static let strayMessage = "this statement is not part of a program"
+  private static let strayMessage = "this statement is not part of a program"
   private static let vagueMessage =
     "the arguments do not match this statement's parameters; check its key paths and closures"
 
@@ -59,7 +59,8 @@ struct IsolatedStatements {
   ///
   /// They are sorted by position, since the compiler's order differs from run to run.
   func errors(in output: String, path: String) -> String {
-    var errors: [(key: (Int, Int, Int, String), text: String)] = []
+    var errors: [(key: (Int, Int, Int, String), text: String, isStray: Bool)] = []
+    var hasCause = false
     for block in output.replacing("\r\n", with: "\n").split(separator: /\n(?=\S.*?:\d+:\d+: (?:error|warning):)/)
     where block.hasPrefix(path + ":") {
       guard let head = block.dropFirst(path.count).prefixMatch(of: /:(\d+):(\d+): error: (.*)/), let row = Int(head.1),
@@ -69,18 +70,19 @@ struct IsolatedStatements {
       let isVague = head.3.contains(/^failed to produce diagnostic|^type of expression is ambiguous/)
       var message = String(head.3)
       if origin.isWrapper { message = isVague ? Self.vagueMessage : Self.strayMessage }
+      let isStray = origin.isWrapper && !isVague
+      hasCause = hasCause || !isStray && !Diagnostics.isConsequence(message[...])
 
       let location = "\(path):\(row):\(origin.column)"
       let excerpt = restored(block[head.range.upperBound...].replacing(head.3, with: message))
-      let note =
-        message == Self.strayMessage
-        ? nil : form(for: message, at: origin.offset).map { "\(location): note: write \($0)\n" }
+      let note = isStray ? nil : form(for: message, at: origin.offset).map { "\(location): note: write \($0)\n" }
 
       // In a guard, `=` is more often a typo for `==` than an assignment.
       let rank = message.hasPrefix("cannot assign to") ? 1 : 0
-      errors.append(((row, rank, origin.column, message), "\(location): error: \(message)\n\(excerpt)\(note ?? "")\n"))
+      errors.append(((row, rank, origin.column, message), "\(location): error: \(message)\n\(excerpt)\(note ?? "")\n", isStray))
     }
-    return errors.sorted { $0.key < $1.key }.map(\.text).joined()
+    // A statement also seems to be out of place if the program around it has an error.
+    return errors.filter { !(hasCause && $0.isStray) }.sorted { $0.key < $1.key }.map(\.text).joined()
   }
 
   private func origin(_ row: Int, _ column: Int) -> (offset: Int, column: Int, isWrapper: Bool)? {

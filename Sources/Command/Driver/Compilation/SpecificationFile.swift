@@ -49,7 +49,11 @@ package struct SpecificationFile: Sendable {
   package init(path: String, with others: [String] = []) throws(CommandError) {
     file = try SourceFile(path: path)
     specifications = try Self.declarations(of: Self.protocols, in: file)
-    if specifications.isEmpty { throw CommandError(.notASpecification, "\(path): \(Self.noSpecification)") }
+    if specifications.isEmpty {
+      var error = CommandError(.notASpecification, "\(path): \(Self.noSpecification)")
+      error.lacksSpecification = true
+      throw error
+    }
     continuations = try addFiles(namedIn: file)
     for other in others { try add(other) }
   }
@@ -82,10 +86,10 @@ package struct SpecificationFile: Sendable {
         continue
       }
 
-      let place = "\(source.path):\(index + 1)"
       guard let directive else {
         throw CommandError(
-          .notASpecification, "\(place): write // distcheck: with FILE.swift, or continued in FILE.swift")
+          .notASpecification, in: source.path, line: index + 1,
+ "write // distcheck: with FILE.swift, or continued in FILE.swift")
       }
 
       let named = String(directive.path.hasPrefix("/") ? directive.path : folder + directive.path)
@@ -100,8 +104,8 @@ package struct SpecificationFile: Sendable {
         let advice =
           "; to copy a catalogue specification with its companion files, run: distcheck new NAME --from \(isOriginal ? name : "ORIGINAL")"
         throw CommandError(
-          error.status == .usage ? .notASpecification : error.status,
-          "\(place): \(error.message)" + (isCatalogued && !FileManager.default.fileExists(atPath: named) ? advice : ""))
+          error.status == .usage ? .notASpecification : error.status, in: source.path, line: index + 1,
+          error.message + (isCatalogued && !FileManager.default.fileExists(atPath: named) ? advice : ""))
       }
     }
     return continuations
@@ -194,7 +198,7 @@ package struct SpecificationFile: Sendable {
       let file = path.hasSuffix("/") ? path + name : "\(path)/\(name)"
       do {
         files.append(try SpecificationFile(path: file))
-      } catch  where error.status == .notASpecification && error.message.hasSuffix(Self.noSpecification) {
+      } catch  where error.lacksSpecification {
         continue  // a folder may hold other Swift files
       }
     }

@@ -20,12 +20,12 @@ package struct Symbolizer {
     let inPackage = [modules.ownSources, modules.fetchedSources].compactMap { sources in
       called.firstIndex { Self.path(of: $0).map(sources.contains) ?? false }
     }
-    // The optimiser merges the failed assertions of inlined code, which then have a line only in their message.
-    if let match = fault.message.firstMatch(of: /\ \(at (.+):(\d+)\)$/) {
+    // The optimiser merges the failed assertions of inlined code, so only the Swift runtime knows their lines.
+    if let origin = fault.origin, let match = origin.wholeMatch(of: /(.+):(\d+)/) {
       let path = modules.pathsByFileID[String(match.1)] ?? String(match.1)
       let isCalledByOwnCode = called.contains { Self.path(of: $0).map(modules.ownSources.contains) ?? false }
       let isKnown = modules.ownSources.contains(path) || modules.fetchedSources.contains(path)
-      if isKnown { fault.message.removeSubrange(match.range) }
+      if isKnown { fault.message.replace(" (at \(origin))", with: "") }
       if isKnown && (modules.ownSources.contains(path) || !isCalledByOwnCode) {
         fault.file = Self.shortened(path)
         fault.line = Int(match.2)

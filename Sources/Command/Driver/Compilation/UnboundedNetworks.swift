@@ -52,8 +52,8 @@ package enum UnboundedNetworks {
       let code = SourceTokens(source.source)
       guard let index = code.occurrences(of: ",", "replaying", ":").first else { continue }
       throw CommandError(
-        .notASpecification,
-        "\(source.path):\(code.line(of: index + 1)): an eavesdropper needs networks with a capacity; "
+        .notASpecification, in: source.path, line: code.line(of: index + 1),
+        "an eavesdropper needs networks with a capacity; "
           + "replace each \(name) with one such as Network<8, Message>")
     }
   }

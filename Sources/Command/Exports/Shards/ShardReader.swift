@@ -147,6 +147,7 @@ extension ShardReader.Result {
       var unchecked = RunEvent.NotChecked(
         specification: json["spec"].string ?? "", model: json["model"].string, constants: json["constants"].members,
         values: context.values, exitCode: code, message: json["error"]["message"].string ?? "")
+      unchecked.line = json["error"]["line"].integer
       unchecked.compileErrors = json["error"]["compileErrors"].array.compactMap { CompileError($0) }
       event = .notChecked(unchecked)
     } else if let report = MutationReport(json: json) {

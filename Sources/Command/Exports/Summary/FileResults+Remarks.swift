@@ -4,9 +4,15 @@ import DistCheckReporting
 extension Report {
   /// The caveats on a "holds" verdict, apart from sizes and the fault budget. Each is a phrase that follows the word
   /// "properties", such as `hold only if the view "v" is right`.
-  var limits: [String] {
+  var limits: [String] { constraintLimit + rareLimits }
+
+  fileprivate var constraintLimit: [String] {
+    scenario == nil && statesOutsideConstraint > 0 ? ["were checked only within the state constraint"] : []
+  }
+
+  fileprivate var rareLimits: [String] {
     guard scenario == nil else { return [] }
-    var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
+    var limits: [String] = []
     if let view = facts.view { limits.append("hold only if the view \(view.quoted) is right") }
     if let phrase = facts.fixedInputs.phrase { limits.append("were checked only with \(phrase)") }
     if let start = facts.start { limits.append("were checked only from \(start.quoted) onwards") }
@@ -31,8 +37,6 @@ extension Report {
       && (properties.contains { $0.kind == .temporal && $0.verdict == .leftOut }
         || quantities.contains { $0.verdict == .leftOut })
   }
-
-  fileprivate static let constraintLimit = "were checked only within the state constraint"
 }
 
 extension FileResults {
@@ -45,7 +49,6 @@ extension FileResults {
   }
 
   var limits: [String] {
-    let limits = collect { $0.hasClaimThatHolds ? $0.limits : [] }
     let cut = collect { report in
       report.properties.filter { $0.verdict == .holds && $0.temporal?.isCut ?? false }.map(\.name)
     }
@@ -53,15 +56,14 @@ extension FileResults {
       cut.isEmpty
       ? ""
       : "; runs that leave it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
-    return limits.map {
-      "In \(names($0.models)), properties \($0.text)\($0.text == Report.constraintLimit ? beyond : "")."
-    }
-      + (isOfSafetyOnly ? [Self.safetyLimit] : [])
+    return collect { $0.hasClaimThatHolds ? $0.constraintLimit : [] }.map {
+      "In \(names($0.models)), properties \($0.text)\(beyond)."
+    } + rareLimits
   }
 
   /// The limits other than the state constraint.
   var rareLimits: [String] {
-    collect { $0.hasClaimThatHolds ? $0.limits.filter { $0 != Report.constraintLimit } : [] }.map {
+    collect { $0.hasClaimThatHolds ? $0.rareLimits : [] }.map {
       "In \(names($0.models)), properties \($0.text)."
     } + (isOfSafetyOnly ? [Self.safetyLimit] : [])
   }

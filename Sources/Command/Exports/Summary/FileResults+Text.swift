@@ -21,7 +21,7 @@ extension FileResults {
     }
     let bounds = bounds
     let isShortened = listed.count < models.count
-    let star = listed.contains { $0.verdict.hasSuffix("*") } ? ["*"] : []
+    let star = listed.contains { $0.holdsWithLimits } ? ["*"] : []
     let options =
       (isShortened || bounds.contains(where: \.isAbridged) ? ["--verbose shows each model."] : [])
       + (counts.map(Self.skippedModels) ?? [])
@@ -122,11 +122,16 @@ private func rounded(_ count: Int, _ noun: String) -> String {
 }
 
 extension FileResults.Model {
+  fileprivate var holdsWithLimits: Bool {
+    guard let report, report.verdict == .holds else { return false }
+    return !report.limits.isEmpty || report.isOfSafetyOnly
+  }
+
   fileprivate var verdict: String {
     guard let report else { return mark == .unsettled ? "inconclusive" : "error" }
     return switch report.verdict {
     case .holds:
-      report.scenario != nil ? "occurs" : report.limits.isEmpty && !report.isOfSafetyOnly ? "holds" : "holds*"
+      report.scenario != nil ? "occurs" : holdsWithLimits ? "holds*" : "holds"
     case .violated: "fails"
     case .specificationError: "error"
     case .inconclusive: "inconclusive"

@@ -68,8 +68,7 @@ package struct FileResults {
 
     /// The model's constants and fault budget, as phrases that can follow the word "with".
     fileprivate var allSettings: [String] {
-      let faults = budget.phrase.trimmingPrefix("with ").trimmingPrefix("at most ")
-      return constants.map(\.setting) + [faults == "without faults" ? "no faults" : String(faults)]
+      constants.map(\.setting) + [budget.setting]
     }
 
     func isSize(_ constant: JSON.Member) -> Bool {

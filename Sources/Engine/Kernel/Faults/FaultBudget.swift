@@ -86,10 +86,19 @@ extension FaultBudget: CustomStringConvertible {
 extension FaultBudget {
   /// The budget as it appears in a verdict: `with at most one crash and two losses`.
   public var phrase: String {
+    guard let (faults, isBounded) = allowance else { return "without faults" }
+    return "with \(isBounded ? "at most " : "")\(faults)"
+  }
+
+  /// The budget as it appears in a list of settings: `one crash and two losses`.
+  package var setting: String { allowance?.faults ?? "no faults" }
+
+  /// The allowed faults in words, and whether those words begin with a number. Nil if no fault is allowed.
+  private var allowance: (faults: String, isBounded: Bool)? {
     func faults(_ count: Int) -> String { "\(FaultCount.number(count)) \(count == 1 ? "fault" : "faults")" }
-    if total == 0 { return "without faults" }
+    if total == 0 { return nil }
     if limits.isEmpty && others == .max {
-      return total == .max ? "with any number of faults" : "with at most \(faults(total))"
+      return total == .max ? ("any number of faults", false) : (faults(total), true)
     }
 
     // Bounded kinds come first, so that "at most" is followed only by numbers.
@@ -102,10 +111,9 @@ extension FaultBudget {
       parts.append(others == .max ? "any number of other faults" : "\(faults(others)) of each \(kind)")
     }
 
-    if parts.isEmpty { return "without faults" }
+    if parts.isEmpty { return nil }
     let isBounded = (1..<Int.max).contains(named.first?.value ?? others)
-    return "with \(isBounded ? "at most " : "")\(FaultCount.list(parts))"
-      + (total == .max ? "" : ", and at most \(faults(total)) in all")
+    return (FaultCount.list(parts) + (total == .max ? "" : ", and at most \(faults(total)) in all"), isBounded)
   }
 }
 

@@ -7,6 +7,9 @@ package struct Flaw: Equatable {
   /// Whether the report should show the state after the message.
   package var namesState = false
 
+  /// The `place` of a bug in distcheck itself.
+  package static let engine: String = "distcheck"
+
   package init(place: String, message: String, namesState: Bool = false) {
     self.place = place
     self.message = message
@@ -14,7 +17,7 @@ package struct Flaw: Equatable {
   }
 
   static let notCanonical = Flaw(
-    place: "distcheck", message: "the bytes of a state are not canonical; this is a bug in distcheck")
+    place: engine, message: "the bytes of a state are not canonical; this is a bug in distcheck")
 
   /// The state contains a bit pattern that is not a value of its type.
   static func noValue(_ change: Change) -> Flaw {
@@ -24,26 +27,23 @@ package struct Flaw: Equatable {
       message: "\(change.path): \(found) is not a valid value of its type; its memory was overwritten directly")
   }
 
-  /// The start of the message of `notDeterministic`.
-  static let nondeterminism: String = "it is not deterministic"
-
   package static func notDeterministic(_ place: String) -> Flaw {
     Flaw(
       place: place,
-      message: "\(nondeterminism): it gave different results when evaluated twice in the same state; "
+      message: "it is not deterministic: it gave different results when evaluated twice in the same state; "
         + "to model a choice, use an action's parameters", namesState: true)
   }
 
   /// A bug in the storage of states.
   package static let restoredIncorrectly = Flaw(
-    place: "distcheck",
+    place: engine,
     message:
       "a stored state was read back incorrectly; this is a bug in distcheck, not in the specification",
     namesState: true)
 
   package static func wrongReduction(_ reason: String) -> Flaw {
     Flaw(
-      place: "distcheck",
+      place: engine,
       message: "the analysis for --reduce failed to detect that \(reason); this is a bug in distcheck, unless the "
         + "specification is not deterministic; check without --reduce", namesState: true)
   }
@@ -51,18 +51,18 @@ package struct Flaw: Equatable {
   /// - Parameter subject: The topic of the disagreement, such as `the steps of a state`.
   package static func tablesDisagree(about subject: String, cache: SearchFeature = .tables) -> Flaw {
     Flaw(
-      place: "distcheck",
+      place: engine,
       message: "the \(cache.title) and the compiled code disagree about \(subject); this is a bug in distcheck, "
         + "unless the specification is not deterministic; check with --tables never", namesState: true)
   }
 
   package static let cycleMissed = Flaw(
-    place: "distcheck",
+    place: engine,
     message: "the search missed a step that may be part of a cycle; this is a bug in distcheck, unless the "
       + "specification is not deterministic", namesState: true)
 
   package static let guardFilterDisagrees = Flaw(
-    place: "distcheck",
+    place: engine,
     message:
       "the guard filter wrongly skipped an enabled step; this is a bug in distcheck, unless the specification is "
       + "not deterministic; check with --sieve never", namesState: true)

@@ -48,6 +48,8 @@ public struct CheckResult {
     public var needs: [String]?
     /// For a counterexample, the fairness assumptions of which any one would rule it out.
     public var excludedBy: [String]
+    /// The elements of `excludedBy` that a model can declare by the name of an action.
+    package var remedies: [FairnessRemedy] = []
     /// The reason why the property was not checked, if it was not.
     public var obstacle: String?
 
@@ -171,6 +173,8 @@ public struct CheckResult {
   package var questions: [Question] = []
   /// The number of steps taken, if this is the result of a scenario instead of a search.
   package var scenarioSteps: Int?
+  /// The step at which the scenario has ended, because it is not enabled.
+  package var disabledScenarioStep: String?
   /// The execution of a scenario that ran to its end.
   package var scenarioTrace: Trace?
   package var isAbandoned = false

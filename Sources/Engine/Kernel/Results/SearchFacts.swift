@@ -33,6 +33,10 @@ package struct SearchFacts: Equatable, Sendable {
   package var coveredFields: [String] = []
   /// Explanations of why the search gave up merging steps or covering states.
   package var callNotes: [String] = []
+  /// The collection that seems to grow without bound, if a remark says so.
+  package var growingField: String?
+  /// Whether the search has set its own bounds because of that collection.
+  package var isStoppedForGrowth: Bool = false
   package var ghosts: [GhostField] = []
   /// The `.fifo` networks whose links come from field names.
   package var links: [InferredLinks] = []

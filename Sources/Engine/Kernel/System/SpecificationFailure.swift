@@ -36,13 +36,12 @@ public struct EvaluationError: Error, Equatable {
   public var isEndless = false
   /// Set if distcheck itself ended the evaluation, so that the specification is not to blame.
   package var signal: Signal?
-  /// The capacity of the network that had no room for a message, if that is the error.
-  package var capacityOfFullNetwork: Int?
+  /// Set if the error is that one of the library's containers is full.
+  package var capacityError: CapacityError?
+  /// The `FILE:LINE` of a failed assertion in an imported module. The message names it too.
+  package var origin: String?
   /// Whether the message only lists the usual causes, because optimised code traps without saying why.
   package var lacksReason: Bool = false
-
-  /// The template with which a network raises the error that it is full.
-  @inlinable package static var fullNetwork: StaticString { "a network of capacity % is full" }
 
   package init(message: String, frames: [UInt64], isTrap: Bool, isEndless: Bool = false) {
     self.message = message
@@ -56,16 +55,11 @@ public struct EvaluationError: Error, Equatable {
     EvaluationError(message: message, frames: frames, isTrap: false)
   }
 
-  /// The suffix of messages that report a full container. With a larger capacity, the execution would have continued.
+  /// The suffix with which a specification's own message reports a full container.
   public static let fullness = " is full"
-  public var isForLackOfRoom: Bool { !isTrap && message.hasSuffix(Self.fullness) }
-
-  package static func mentionsFullNetworkOrSet(_ text: String) -> Bool {
-    let words = text.split(separator: " ")
-    return words.indices.contains { index in
-      ["network", "set"].contains(words[index]) && words[(index + 1)...].starts(with: ["of", "capacity"])
-        && words.dropFirst(index + 4).joined(separator: " ").hasPrefix("is full")
-    }
+  /// Whether a container was full. With a larger capacity, the execution would have continued.
+  public var isForLackOfRoom: Bool {
+    capacityError?.container.isCollection ?? (!isTrap && message.hasSuffix(Self.fullness))
   }
 }
 
@@ -151,14 +145,18 @@ extension EvaluationError {
     case CE_RAISED:
       var values = [fault.values.0, fault.values.1][...]
       let template = String(cString: fault.message)
-      if template == Self.fullNetwork.description { capacityOfFullNetwork = Int(fault.values.0) }
+      capacityError = CapacityError.Container(raising: template).map {
+        CapacityError($0, capacity: Int(fault.values.0))
+      }
       let pieces = template.split(separator: "%", omittingEmptySubsequences: false)
       message = pieces.dropFirst().reduce(String(pieces[0])) { "\($0)\(values.popFirst() ?? 0)\($1)" }
     case CE_SIGNAL:
       let signal = Signal(Signal.Kind(rawValue: fault.signal)!, Int(fault.values.0), Int(fault.values.1))
       self.signal = signal
       message = signal.message
-    case CE_TRAP where fault.message != nil: message = String(cString: fault.message)
+    case CE_TRAP where fault.message != nil:
+      message = String(cString: fault.message)
+      origin = fault.origin.map { String(cString: $0) }
     case CE_TRAP:
       message = "arithmetic overflow, index out of range or failed precondition"
       lacksReason = true

@@ -208,7 +208,7 @@ final class AnyMessagesCheck {
       let cause = system.isSymmetric ? "the specification is not symmetric, or this is" : "this is"
       let text = system.text(system.packing.pack(state))
       flaw = Flaw(
-        place: "distcheck",
+        place: Flaw.engine,
         message:
           "the search with any number of messages has missed a reachable state (\(text)); \(cause) a bug in distcheck")
       result.isEngineFault = true

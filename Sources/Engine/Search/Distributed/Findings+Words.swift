@@ -63,6 +63,10 @@ extension Findings.FailedEvaluation {
       part: [.action(index), .property(index), .constraint, .mayStop][kind], at: Position(&reader),
       fault: EvaluationError(message: reader.text(), frames: reader.words(), isTrap: reader.flag()))
     fault.signal = reader.optional { Signal(Signal.Kind(rawValue: UInt8($0.number()))!, $0.number(), $0.number()) }
+    fault.origin = reader.optional { $0.text() }
+    fault.capacityError = reader.optional {
+      CapacityError(CapacityError.Container(rawValue: $0.text())!, capacity: $0.number())
+    }
   }
 
   fileprivate func write(to writer: inout WordWriter) {
@@ -81,6 +85,11 @@ extension Findings.FailedEvaluation {
     writer.put(fault.isTrap)
     writer.put(fault.signal) { writer, signal in
       for number in [Int(signal.kind.rawValue), signal.first, signal.second] { writer.put(number) }
+    }
+    writer.put(fault.origin) { $0.put($1) }
+    writer.put(fault.capacityError) { writer, full in
+      writer.put(full.container.rawValue)
+      writer.put(full.capacity)
     }
   }
 

@@ -197,7 +197,7 @@ struct FindingsReport {
     if flaw.namesState, let position, case .state(let state, let depth, _) = position {
       message += " (depth \(depth), \(system.text(state)))"
     }
-    result.isEngineFault = flaw.place == Flaw.restoredIncorrectly.place
+    result.isEngineFault = flaw.place == Flaw.engine
     result.fault = CheckResult.Fault(
       fault: EvaluationError(message: message, frames: [], isTrap: false), place: flaw.place,
       trace: trace ?? position.flatMap { paths([$0])[0] }.flatMap { try? Trace($0, of: system) },

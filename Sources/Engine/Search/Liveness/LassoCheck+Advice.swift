@@ -3,12 +3,12 @@ import DistCheckKernel
 extension LassoCheck {
   /// The fairness assumptions that would each be enough to rule out this behaviour. For each action, the list has the
   /// weakest such assumption that a model can declare.
-  var excludedBy: [String] {
+  var exclusions: [(text: String, remedy: FairnessRemedy?)] {
     let instances = conditions { _ in .weak.each }
     let callers = conditions { $0.connection == nil ? .none : .weak.eachCaller }
     let enabledBy = Dictionary(grouping: enabled.joined(), by: \.choice.action)
     let takenBy = Dictionary(grouping: taken.joined(), by: \.choice.action)
-    return system.actions.enumerated().compactMap { index, action in
+    return system.actions.enumerated().compactMap { index, action -> (String, FairnessRemedy?)? in
       // Never suggest assuming that a fault has to happen.
       guard let own = enabledBy[index], !action.isAlwaysFault else { return nil }
       for strength in [Fairness.Strength.weak, .strong] {
@@ -23,15 +23,20 @@ extension LassoCheck {
           }
         }
 
-        let prefix = "\(strength.rawValue) fairness of"
-        if missed(nil) != nil { return "\(prefix) \(action.name)" }
+        func exclusion(_ scope: FairnessRemedy.Scope, _ subject: String) -> (String, FairnessRemedy?) {
+          let remedy = FairnessRemedy(action: action.name, isStrong: strength == .strong, scope: scope)
+          return ("\(strength.rawValue) fairness of \(subject)", action.isImplicit ? nil : remedy)
+        }
+
+        if missed(nil) != nil { return exclusion(.action, action.name) }
         if action.connection != nil, let instance = missed(callers) {
-          return
-            "\(prefix) \(action.name) for each caller (.\(strength.rawValue).eachCaller), here \(caller(of: instance))"
+          return exclusion(
+            .eachCaller,
+            "\(action.name) for each caller (.\(strength.rawValue).eachCaller), here \(caller(of: instance))")
         }
         if canBeFairToEach(action), let instance = missed(instances) {
-          return
-            "\(prefix) each \(action.name), here \(action.name)(\(arguments(of: instance).joined(separator: ", ")))"
+          return exclusion(
+            .each, "each \(action.name), here \(action.name)(\(arguments(of: instance).joined(separator: ", ")))")
         }
       }
       return nil

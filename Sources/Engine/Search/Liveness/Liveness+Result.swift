@@ -17,7 +17,9 @@ extension Liveness {
         let lasso = outcome.lasso?.shortened(
           violating: property.automaton.property, of: system, property.conditions, control)
         if let lasso, let check = replay(lasso, property, system, control) {
-          temporal.excludedBy = check.excludedBy
+          let exclusions = check.exclusions
+          temporal.excludedBy = exclusions.map(\.text)
+          temporal.remedies = exclusions.compactMap(\.remedy)
           result.properties[property.index].trace = try? Trace(check, control: control)
         }
       } else if outcome.obstacle != nil || !result.isComplete {

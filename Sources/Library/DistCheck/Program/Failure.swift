@@ -21,9 +21,11 @@ extension Event.Failure {
     _ error: EvaluationError, in context: String, model: Model? = nil, status: Status = .evaluationError
   ) -> Self {
     guard error.signal == nil else { return .specification(.internalError, error.message, model: model) }
-    return Self(
+    var failure = Self(
       code: status.rawValue, message: "\(context): ", model: model?.name, isInSpecification: true, fault: error.message,
       frames: error.frames)
+    failure.origin = error.origin
+    return failure
   }
 }
 

@@ -55,7 +55,7 @@ struct Target {
       return settings.isEmpty ? resized : try resized.setting(settings)
     }
     do { model = try result.get() } catch {
-      guard error.reason == ConstantError.noSuchConstant else { throw .usage("-D \(error.name): \(error.reason)") }
+      guard error.isUnknownName else { throw .usage("-D \(error.name): \(error.reason)") }
       if (entry.sizeNames + sizes.map(\.0)).contains(error.name) { try entry.requireOwn(declared) }
       let names = (program.sizeNames(of: declared) ?? entry.sizeNames) + StoredProperty.all(of: given.type).map(\.name)
       let list = names.isEmpty ? "it has none" : "it has \(names.joined(separator: ", "))"

@@ -13,9 +13,7 @@ extension CheckTask {
   }
 
   func addGrowth(to result: inout CheckResult, within time: Duration) {
-    guard let growth = growth(within: time),
-      !result.remarks.contains(where: { $0.text.contains("\(growth.field) seems") })
-    else { return }
+    guard let growth = growth(within: time), growth.field != result.facts.growingField else { return }
     result.facts.size?.advice.insert(growth.remark, at: 0)
   }
 

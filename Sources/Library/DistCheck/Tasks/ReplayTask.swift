@@ -42,6 +42,7 @@ struct ReplayTask: ModelTask {
     var event = Event.Replay(
       trace: Report.Trace(counterexample: replay.trace), violated: replay.violated, fault: replay.fault?.message)
     event.frames = replay.fault?.frames ?? []
+    event.origin = replay.fault?.origin
     channel.send(.replayed(event))
   }
 }

@@ -2,7 +2,7 @@ import DistCheckKernel
 
 extension EvaluationError {
   /// Whether a network or a set of values is full. In a proof for all sizes, these containers have no capacity.
-  var exceedsCapacityOfSearch: Bool { isForLackOfRoom && EvaluationError.mentionsFullNetworkOrSet(message) }
+  var exceedsCapacityOfSearch: Bool { capacityError?.container.isUnlimitedInProofs ?? false }
 }
 
 extension TransitionSystem {

@@ -208,7 +208,7 @@ extension Endpoint {
   @inlinable
   func note(_ target: Envelope<Address, Bool>, in state: UnsafeMutableRawPointer) {
     if calls(state).pointee.asked.isFull {
-      specificationFailure("the running calls have more targets than a Method of capacity % can track", capacity)
+      specificationFailure(EvaluationError.fullCalls, capacity)
     }
     calls(state).pointee.asked.insert(target)
   }

@@ -20,13 +20,18 @@ package struct Constant {
 }
 
 package struct ConstantError: Error {
-  package static let noSuchConstant = "no such constant"
-
   package var name: String
   package var reason: String
+  package private(set) var isUnknownName: Bool = false
+
   init(_ name: String, _ reason: String) {
     self.name = name
     self.reason = reason
+  }
+
+  init(unknownName: String) {
+    self.init(unknownName, "no such constant")
+    isUnknownName = true
   }
 }
 
@@ -145,7 +150,7 @@ extension Model {
     var assignments: [(UnsafeMutableRawPointer) -> Void] = []
     for (name, text) in values {
       guard let constant = constants.first(where: { $0.name == name }) else {
-        throw ConstantError(name, ConstantError.noSuchConstant)
+        throw ConstantError(unknownName: name)
       }
       assignments.append(try ConstantParser.assignment(of: text, to: constant))
     }

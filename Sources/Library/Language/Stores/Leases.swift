@@ -40,7 +40,7 @@ extension StoreServer {
     guard case .put(_, _, _, leased: true) = request.body, !request.isOrphan else { return }
 
     if api.calls(state).pointee.handled.isFull {
-      specificationFailure("the leases exceed what a Store of capacity % can hold", capacity)
+      specificationFailure(EvaluationError.fullLeases, capacity)
     }
     var holder = Envelope(UInt8(truncatingIfNeeded: key.ordinal), caller: request.caller, port: request.port)
     holder.isLate = true

@@ -133,16 +133,19 @@ public struct LayoutError: Error, Equatable, CustomStringConvertible {
   /// The path of the offending field, such as `log.entries`. It is empty if the error concerns the type itself.
   public var path: String
   public var reason: String
+  /// Whether the type holds a class, a closure or a pointer, which `OpaqueFields` could leave out.
+  var isOpaque: Bool
 
-  init(_ reason: String, path: String = "") {
+  init(_ reason: String, path: String = "", isOpaque: Bool = false) {
     self.path = path
     self.reason = reason
+    self.isOpaque = isOpaque
   }
 
   public var description: String { path.isEmpty ? reason : "\(path): \(reason)" }
 
   func inside(_ field: String) -> LayoutError {
-    LayoutError(reason, path: path.isEmpty ? field : "\(field).\(path)")
+    LayoutError(reason, path: path.isEmpty ? field : "\(field).\(path)", isOpaque: isOpaque)
   }
 }
 

@@ -19,7 +19,9 @@ class CollectionCoder<Values: Collection>: ValueCoder {
     do { return try super.elementLayout(tag: tag) } catch {
       guard pooled.form == .dictionary else { throw error }
       // The user did not declare the fields `key` and `value`, so the error's path omits them.
-      throw LayoutError(error.reason, path: error.path.split(separator: ".").dropFirst().joined(separator: "."))
+      var outer = error
+      outer.path = error.path.split(separator: ".").dropFirst().joined(separator: ".")
+      throw outer
     }
   }
 

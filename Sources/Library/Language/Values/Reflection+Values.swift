@@ -139,10 +139,10 @@ extension Reflection {
       }
       return layout
     } catch {
-      guard error.path.isEmpty, error.reason.contains(Self.refusalWords), MetadataKind(of: type) != .tuple else {
+      guard error.path.isEmpty, error.isOpaque, MetadataKind(of: type) != .tuple else {
         throw error
       }
-      throw LayoutError(error.reason + advice(on: field, canBeConstant: IdentityCoder.supports(field.type)))
+      throw LayoutError(error.reason + advice(on: field, canBeConstant: IdentityCoder.supports(field.type)), isOpaque: true)
     }
   }
 
@@ -155,8 +155,6 @@ extension Reflection {
   }
 
   // MARK: Refusals
-
-  static let refusalWords: String = "cannot be in a state"
 
   /// The name by which an extension can refer to the type.
   private var extensionName: String {
@@ -176,16 +174,16 @@ extension Reflection {
   }
 
   var refusal: LayoutError {
-    switch ReferenceKind(of: type) {
-    case .object:
-      LayoutError(
-        "the class \(type) \(Self.refusalWords), because all states would share its objects; make it a struct, or, "
-          + "if its objects never change, add `\(extensionHead(for: "ConstantInState")) {}`")
-    case .function: LayoutError("a closure \(Self.refusalWords), because closures cannot be compared")
-    default:
-      LayoutError(
-        "\(type) \(Self.refusalWords), because \(isPointer ? "it is a pointer" : "its contents cannot be inspected")")
-    }
+    let reason =
+      switch ReferenceKind(of: type) {
+      case .object:
+        "the class \(type) cannot be in a state, because all states would share its objects; make it a struct, or, "
+          + "if its objects never change, add `\(extensionHead(for: "ConstantInState")) {}`"
+      case .function: "a closure cannot be in a state, because closures cannot be compared"
+      default:
+        "\(type) cannot be in a state, because \(isPointer ? "it is a pointer" : "its contents cannot be inspected")"
+      }
+    return LayoutError(reason, isOpaque: true)
   }
 
   private func advice(on field: StoredProperty, canBeConstant: Bool) -> String {

@@ -4,12 +4,37 @@ import DistCheckSystem
 /// Finds all fields of a state that hold classes, closures or pointers. Deriving a layout stops at the first one, so a
 /// production type would otherwise take one run for each.
 struct RefusedFields {
+  /// What a refused field holds.
+  private enum Content: CustomStringConvertible {
+    case object(Any.Type)
+    case closure, pointer, weakReference
+    case other(Any.Type)
+
+    var description: String {
+      switch self {
+      case .object(let type): "the class \(type)"
+      case .closure: "a closure"
+      case .pointer: "a pointer"
+      case .weakReference: "a weak or unowned reference"
+      case .other(let type): "\(type)"
+      }
+    }
+
+    var isObject: Bool { if case .object = self { true } else { false } }
+
+    var isAddress: Bool {
+      switch self {
+      case .closure, .pointer: true
+      case .object, .weakReference, .other: false
+      }
+    }
+  }
+
   private struct Field {
     let path: String
     let owner: Any.Type
     let name: String
-    /// What the field holds, such as `a closure`.
-    let content: String
+    let content: Content
     /// Whether the field can be compared by identity, which assumes less than ignoring it.
     let isConstant: Bool
   }
@@ -37,11 +62,11 @@ struct RefusedFields {
     let groups = owners.map { owner in fields.filter { ObjectIdentifier($0.owner) == owner } }
     let replaces = groups.contains { $0[0].owner is any OpaqueFields.Type }
 
-    var reason = "\(fields.count) fields \(Reflection.refusalWords): \(list); "
+    var reason = "\(fields.count) fields cannot be in a state: \(list); "
     reason += "add these declarations\(replaces ? ", in place of earlier ones for the same types" : ""): "
     reason += "`\(groups.map(Self.declaration).joined(separator: "; "))`; "
     reason += "ignoredFields must not affect the behaviour, and constantFields must never change"
-    if fields.contains(where: { $0.content.hasPrefix("the class") }) {
+    if fields.contains(where: \.content.isObject) {
       reason += "; if a class does affect it but never changes, make that class conform to ConstantInState instead"
     }
     return LayoutError(reason)
@@ -61,12 +86,12 @@ struct RefusedFields {
   /// Adds the refused fields inside a type.
   ///
   /// - Returns: What the type holds, if the field that has this type must be left out as a whole.
-  private mutating func refusal(of type: Any.Type, at path: String) -> String? {
+  private mutating func refusal(of type: Any.Type, at path: String) -> Content? {
     do {
       _ = try ImageCodec.validated(type)
       return nil
     } catch {
-      guard error.reason.contains(Reflection.refusalWords) else { return nil }
+      guard error.isOpaque else { return nil }
     }
 
     let reflection = Reflection(type: type)
@@ -86,16 +111,16 @@ struct RefusedFields {
     case .structure where !String(reflecting: type).hasPrefix("Swift."): return refusal(ofFieldsOf: type, at: path)
     case .structure, .other:
       return switch ReferenceKind(of: type) {
-      case .object: "the class \(type)"
-      case .function: "a closure"
-      default: reflection.isPointer ? "a pointer" : "\(type)"
+      case .object: .object(type)
+      case .function: .closure
+      default: reflection.isPointer ? .pointer : .other(type)
       }
     }
   }
 
   /// The same for a type whose parts cannot be left out one by one.
   private mutating func refusal(ofParts parts: [(name: String, type: Any.Type)], of type: Any.Type, at path: String)
-    -> String?
+    -> Content?
   {
     guard !visited.contains(ObjectIdentifier(type)) else { return nil }
     visited.append(ObjectIdentifier(type))
@@ -103,12 +128,12 @@ struct RefusedFields {
     return parts.compactMap { refusal(of: $0.type, at: Self.joined(path, $0.name)) }.first
   }
 
-  private mutating func refusal(ofFieldsOf type: Any.Type, at path: String) -> String? {
+  private mutating func refusal(ofFieldsOf type: Any.Type, at path: String) -> Content? {
     let properties = StoredProperty.all(of: type)
     // A specification cannot extend a private type, and must not extend the library's.
     let name = String(reflecting: type).prefix { $0 != "<" }
     guard !name.contains("(unknown context"), !name.hasPrefix("DistCheckLanguage.") else {
-      if properties.contains(where: { !$0.isStrong }) { return "\(type)" }
+      if properties.contains(where: { !$0.isStrong }) { return .other(type) }
       return refusal(ofParts: properties.map { ("", $0.type) }, of: type, at: path)
     }
 
@@ -119,15 +144,15 @@ struct RefusedFields {
     let declared = (type as? any OpaqueFields.Type).map { $0.ignoredFields + $0.constantFields } ?? []
     let own = properties.filter { !declared.contains($0.name) }.compactMap { property -> Field? in
       let inner = Self.joined(path, property.name)
-      guard let content = property.isStrong ? refusal(of: property.type, at: inner) : "a weak or unowned reference"
+      guard let content = property.isStrong ? refusal(of: property.type, at: inner) : .weakReference
       else { return nil }
-      let isConstant = ["a closure", "a pointer"].contains(content) && IdentityCoder.supports(property.type)
+      let isConstant = content.isAddress && IdentityCoder.supports(property.type)
       return Field(path: inner, owner: type, name: property.name, content: content, isConstant: isConstant)
     }
 
     // Nothing would be left of an imported type such as a logger, so its users leave it out instead.
     if own.count == properties.count && ImportedCode.declares(type) && !own.contains(where: \.isConstant) {
-      return "\(type)"
+      return .other(type)
     }
     fields += own.filter { new in !fields.contains { $0.owner == type && $0.name == new.name } }
     return nil

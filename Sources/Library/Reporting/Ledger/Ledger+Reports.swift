@@ -39,7 +39,7 @@ extension Ledger.Entry {
     case .violated, .specificationError: return .violated(status)
     case .holds where report.isOpen:
       // An option has skipped the property that the model is expected to violate.
-      let expected = parts.first { report.expectation.outcome == "violates \"\($0.name)\"" }
+      let expected = parts.first { report.expectation.expectsViolation(of: $0.name) }
       return .partlyChecked(expected?.outcome.skipReason ?? (report.hasAnyMessages ? .anyMessages : .safetyOnly))
     case .holds: return Ledger.Outcome(status)
     }

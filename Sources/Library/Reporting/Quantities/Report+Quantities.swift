@@ -4,13 +4,13 @@ extension Report {
   /// The violated quantity that the report shows. If the model expects one of the violations, that one is chosen.
   package var violatedQuantity: Quantity? {
     let violated = quantities.filter { $0.verdict == .violated }
-    return violated.first { expectation.outcome == "violates \"\($0.name)\"" } ?? violated.first
+    return violated.first { expectation.expectsViolation(of: $0.name) } ?? violated.first
   }
 
   /// Also updates the verdict and the expectation to match the quantities.
   package mutating func settle(_ answers: [Quantity], stopReason reason: StopReason?) {
     quantities = answers
-    func isExpected(_ quantity: Quantity) -> Bool { expectation.outcome == "violates \"\(quantity.name)\"" }
+    func isExpected(_ quantity: Quantity) -> Bool { expectation.expectsViolation(of: quantity.name) }
     if answers.contains(where: { $0.verdict == .violated }) {
       verdict = .violated
     } else if verdict == .holds, answers.contains(where: { $0.verdict == .inconclusive }) {

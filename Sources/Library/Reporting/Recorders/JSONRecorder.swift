@@ -27,6 +27,7 @@ public final class JSONRecorder: Recorder {
 extension ProofReport {
   fileprivate var published: JSON {
     var copy = self
+    copy.capacityRemarks = []
     for (index, property) in properties.enumerated() {
       copy.properties[index].step = property.step?.withoutPresentation
       copy.properties[index].counterexample = property.counterexample?.withoutPresentation
@@ -57,6 +58,7 @@ extension RunEvent.Replay {
 extension RunEvent.NotChecked {
   package var json: JSON {
     var error = JSON.object(["message": .string(message)])
+    if let line { error = error.with("line", .integer(line)) }
     if !compileErrors.isEmpty { error = error.with("compileErrors", .array(compileErrors.map(\.json))) }
     return .object([
       "schema": .integer(Report.schema), "spec": .string(specification),

@@ -105,6 +105,8 @@ public indirect enum RunEvent {
     public var values: [(name: String, value: String)]
     public var exitCode: Int
     public var message: String
+    /// The line of `specification` that the message is about.
+    package var line: Int?
     package var compileErrors: [CompileError] = []
 
     public init(

@@ -11,16 +11,21 @@ package struct Refusal: Error {
   /// Whether to stop looking for more unsupported code, because that could take very long, as with a recursive function
   /// or type.
   var endsSurvey: Bool
+  package var cause: Cause?
 
-  init(_ reason: String, at place: Place? = nil, quoting quote: String? = nil, endsSurvey: Bool = false) {
+  /// The causes that have many refusals as their consequence.
+  package enum Cause { case roles, unusableValue }
+
+  init(_ reason: String, at place: Place? = nil, quoting quote: String? = nil, endsSurvey: Bool = false, cause: Cause? = nil) {
     self.reason = reason
     self.place = place
     self.quote = quote
     self.endsSurvey = endsSurvey
+    self.cause = cause
   }
 
-  package static let roles: Refusal = Refusal(
-    "roles and calls are not supported; use actions and a Network, or prove one size at a time")
+  static let roles: Refusal = Refusal(
+    "roles and calls are not supported; use actions and a Network, or prove one size at a time", cause: .roles)
 
   static func concernsRoles(_ type: Substring) -> Bool {
     ["Role", "Process", "Procedure", "Serv", "Call", "Method"].contains(where: type.hasPrefix)

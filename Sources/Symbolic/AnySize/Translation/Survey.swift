@@ -7,7 +7,7 @@ final class Survey {
 
   func add(_ refusal: Refusal) {
     // An unusable value is most likely a placeholder for unsupported code that was already reported, so it is ignored.
-    if refusal.reason != Symbolic.unusable.reason { obstacles.append(refusal) }
+    if refusal.cause != .unusableValue { obstacles.append(refusal) }
   }
 }
 

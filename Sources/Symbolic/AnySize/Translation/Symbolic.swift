@@ -38,7 +38,7 @@ indirect enum Symbolic {
   static var unusable: Refusal {
     Refusal(
       "this value cannot be translated into a formula; "
-        + "compute it from the state, and from constants that are numbers, Booleans or enums"
+        + "compute it from the state, and from constants that are numbers, Booleans or enums", cause: .unusableValue
     )
   }
 

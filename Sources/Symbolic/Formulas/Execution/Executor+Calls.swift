@@ -5,9 +5,13 @@ package struct Failure {
   package var condition: Term
   package var message: String?
   package var location: Int?
+  /// The container that is full, if that is the error.
+  package var fullContainer: CapacityError.Container?
 
   /// See `EvaluationError.isForLackOfRoom`.
-  package var isForLackOfRoom: Bool { message?.hasSuffix(EvaluationError.fullness) ?? false }
+  package var isForLackOfRoom: Bool {
+    fullContainer?.isCollection ?? message?.hasSuffix(EvaluationError.fullness) ?? false
+  }
 }
 
 extension Executor {
@@ -20,8 +24,8 @@ extension Executor {
       if result == nil { fail(nil, path) }
       return result
     }
-    if let message = try failure(call, path.memory) {
-      fail(message, path)
+    if let (message, fullContainer) = try failure(call, path.memory) {
+      fail(message, path, fullContainer: fullContainer)
       return nil
     }
 
@@ -48,9 +52,11 @@ extension Executor {
     return outcome.value ?? .aggregate([])
   }
 
-  private func fail(_ message: String?, _ path: CodePath) {
-    let term = path.condition.term(terms)
-    failures.append(Failure(condition: term, message: message, location: specificationLocation(location)))
+  private func fail(_ message: String?, _ path: CodePath, fullContainer: CapacityError.Container? = nil) {
+    failures.append(
+      Failure(
+        condition: path.condition.term(terms), message: message, location: specificationLocation(location),
+        fullContainer: fullContainer))
   }
 
   func name(of callee: Operand, _ path: CodePath) throws(Untranslatable) -> String {
@@ -61,28 +67,30 @@ extension Executor {
     return symbol
   }
 
-  /// The error message if the call reports an evaluation error, and otherwise nil.
-  private func failure(_ call: Call, _ memory: Memory) throws(Untranslatable) -> String? {
+  /// The evaluation error that the call reports, or nil if it reports none.
+  private func failure(_ call: Call, _ memory: Memory) throws(Untranslatable)
+    -> (message: String, fullContainer: CapacityError.Container?)?
+  {
     if ["ce_query_network", "ce_filter_network"].contains(call.name)
       || call.name.hasPrefix("$s15DistCheckKernel11raiseSignal")
     {
-      return "a read of a value that distcheck has left out"
+      return ("a read of a value that distcheck has left out", nil)
     }
 
     // Each prefix starts with a module name, so it cannot match a function of the specification.
     if ["$ss17_assertionFailure", "$ss18_fatalErrorMessage", "ce_begin_failure"].contains(where: call.name.hasPrefix) {
-      return "a failed precondition"
+      return ("a failed precondition", nil)
     }
 
     guard call.name.hasPrefix("$s15DistCheckKernel20specificationFailure"), call.arguments.count > 2 else { return nil }
     let address = try call.term(0)
     let count = terms.value(try call.term(1)) ?? 0
     let text = try loadBytes(min(Int(count), 200), from: address, memory)
-    let pieces = String(decoding: text.map { UInt8(terms.value($0) ?? 0) }, as: UTF8.self)
-      .split(separator: "%", omittingEmptySubsequences: false)
+    let template = String(decoding: text.map { UInt8(terms.value($0) ?? 0) }, as: UTF8.self)
+    let pieces = template.split(separator: "%", omittingEmptySubsequences: false)
 
     // The last number in a message is usually a capacity or a bound, and so a known constant.
-    return pieces.indices.dropFirst().reduce(String(pieces[0])) { message, index in
+    let message = pieces.indices.dropFirst().reduce(String(pieces[0])) { message, index in
       var number = index == 1 ? "x" : "y"
       if index == pieces.count - 1, call.arguments.indices.contains(index + 2),
         case .scalar(let term) = call.arguments[index + 2], let value = terms.value(term)
@@ -91,6 +99,7 @@ extension Executor {
       }
       return message + number + pieces[index]
     }
+    return (message, CapacityError.Container(raising: template))
   }
 
   /// Returns nil if the function is not one of the engine's.

@@ -30,15 +30,6 @@ package struct BracketCounter {
   }
 }
 
-extension JSONText.Failure {
-  /// Whether the text may be valid, but exceeds the limit on nesting.
-  package var isTooDeep: Bool { reason == Self.tooDeep(at: place).reason }
-
-  package static func tooDeep(at place: Int) -> Self {
-    Self(reason: "the value is nested more than \(JSONText.mostLevels) levels deep", place: place)
-  }
-}
-
 /// Parses decimal digits with an optional minus sign. Returns nil for any other text, and on overflow.
 @inlinable
 package func decimalInteger(_ bytes: UnsafeRawBufferPointer) -> Int? {

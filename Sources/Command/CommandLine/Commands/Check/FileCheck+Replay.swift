@@ -13,8 +13,9 @@ extension FileCheck {
         specification: file.path, model: compiled.model.name, trace: trace, violated: replay.violated,
         fault: replay.fault)
       if let message = replay.fault {
-        let fault = await runner.locate(
-          Report.Fault(message: message, line: nil, frames: replay.frames), in: compiled.program)
+        var fault = Report.Fault(message: message, line: nil, frames: replay.frames)
+        fault.origin = replay.origin
+        fault = await runner.locate(fault, in: compiled.program)
         event.faultLocation = fault.line.map { "\(fault.file ?? file.path):\($0)" }
       }
       return .replayed(event)

@@ -28,7 +28,7 @@ struct FileVerification {
       }
     await explainGuards(in: &report, programs, subject, log)
     report = runner.companions.resolved(report)
-    report.notes = report.notes.map(Self.withWholeCommand)
+    if !report.unallowedGaps.isEmpty { report.notes.append(Self.advice(allowing: report.unallowedGaps)) }
 
     if sum != nil {
       sum?.add(report)
@@ -228,14 +228,10 @@ struct FileVerification {
     }
   }
 
-  /// Rewrites a note that suggests `--allow` options as a complete command that the user can paste.
-  ///
-  /// These options accept the log despite the gaps in what was verified. Other notes are returned unchanged.
-  private static func withWholeCommand(_ note: String) -> String {
-    let advice = Request.Verification.Gap.advice
-    guard note.hasPrefix(advice) else { return note }
+  /// A note with the complete command that accepts the log despite the gaps in what was verified.
+  private static func advice(allowing gaps: [String]) -> String {
     var words = CommandLine.arguments.dropFirst().map(\.shellWord)
-    words.insert(String(note.dropFirst(advice.count)), at: words.firstIndex(of: "--") ?? words.endIndex)
+    words.insert(contentsOf: gaps.map { "--allow \($0)" }, at: words.firstIndex(of: "--") ?? words.endIndex)
     return "to accept the log anyway, run: distcheck " + words.joined(separator: " ")
   }
 
