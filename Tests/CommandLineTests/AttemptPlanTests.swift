@@ -7,7 +7,7 @@ import Testing
 @testable import DistCheckCommandLine
 
 @Suite(.timed) struct AttemptPlanTests {
-  private static let finished: Attempt.Reason = .analysisFinished(leavesOutSteps: true, after: .seconds(2))
+  private static let finished: Attempt.Reason = .analysisFinished(after: .seconds(2))
   private static let reasons: [Attempt.Reason] =
     [.needsOptimizedBuild, .cannotMergeCalls, finished] + [2, 3, 4, 8].map { .networkIsFull(capacity: $0) }
 
@@ -46,7 +46,7 @@ import Testing
   @Test func reductionsAreTriedInOrder() {
     #expect(
       attempts(of: AttemptPlan(firstReduction: .mergedCalls), .cannotMergeCalls, Self.finished, Self.finished) == [
-        Attempt(reduction: .whileAnalyzing), Attempt(reduction: .analyzed(leavesOutSteps: true, after: .seconds(2))),
+        Attempt(reduction: .whileAnalyzing), Attempt(reduction: .analyzed(after: .seconds(2))),
         nil,
       ])
   }

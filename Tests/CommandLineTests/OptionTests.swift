@@ -187,7 +187,7 @@ import Testing
     ("--distributed --reduce", "--distributed and --reduce"),
     ("--reduce --spill c", "--spill and --reduce"),
     ("--reduce --explain", "--reduce and --explain"),
-    ("--tables always --sieve always", "--sieve always and --tables always"),
+    ("--tables always --network-sets always", "--tables always and --network-sets always"),
   ]
 
   /// Each option is passed to the search plan, and the error message names the option as the user wrote it.
@@ -199,7 +199,7 @@ import Testing
 
   @Test(arguments: [
     "--strategy depth-first --threads 1", "--strategy breadth-first --tables always", "--storage compact --spill a",
-    "--tables never --sieve always",
+    "--tables always --sieve always",
   ])
   func onlySomeValuesAreExcluded(options: String) throws {
     #expect(try Command.parsed(["a.swift"] + options.split(separator: " ").map(String.init)) is CheckCommand)

@@ -71,7 +71,7 @@ import Testing
   @Test(.needs(.fullSize)) func aFieldThatIsNotDeadShowsLateInASearch() throws {
     var system = try late()
     let never = BitCondition(tests: [], first: 0)
-    system.reductions.deadValues.fields = [DeadField(name: "flag", offset: 0, change: .reset([0]), isLive: never)]
+    system.reductions.deadFields.all = [DeadField(name: "flag", offset: 0, change: .reset([0]), isLive: never)]
     let result = Checker(system).check()
     #expect(result.isEngineFault && result.distinctStates > 20_000)
     #expect(result.fault?.fault.message.contains("the field flag is still in use") == true)
@@ -89,17 +89,6 @@ import Testing
     }
     let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
     #expect(errors.contains("a bug in the engine"))
-  }
-
-  @Test func aGuardFilterOfAnotherBehaviourIsNotUsed() throws {
-    let workspace = try Workspace()
-    let path = workspace.folder.appending(path: "sieve").path
-    let own = try chain(to: 3).lowered()
-    let other = try chain(to: 4).lowered()
-    try GuardFilter(inputWords: 1).write(to: path, behaviour: own.behaviour)
-    #expect(GuardFilter(contentsOf: path) { own.behaviour } != nil)
-    #expect(GuardFilter(contentsOf: path) { other.behaviour } == nil)
-    #expect(workspace.names().isEmpty)
   }
 
   @Test(arguments: 0...2) func aRankThatDiffersLateIsRefused(odd: Int) throws {

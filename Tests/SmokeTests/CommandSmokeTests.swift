@@ -235,10 +235,9 @@ import Testing
     #expect(resumed.string("stopReason") == "max-depth")
     #expect(resumed.integer("distinctStates") == 3)
 
-    // The conflict shows that both options reach the search.
-    let refused = try await runner.run(["resume", "saved", "--sieve", "always", "--tables", "always"])
-    #expect(refused.code == 64, "\(refused)")
-    #expect(refused.errors.contains("--sieve always and --tables always cannot be used together"))
+    // Released scripts may pass `--sieve`, which has no effect.
+    let again = try json(await runner.run(["resume", "saved", "--json", "--sieve", "always"]), code: 20)
+    #expect(again.integer("distinctStates") == 3 && again.integer("sievedStates") == 0)
   }
 
   @Test func mergeJoinsShards() async throws {

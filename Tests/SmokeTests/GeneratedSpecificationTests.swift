@@ -8,18 +8,6 @@ import Testing
 @Suite(.timed, .serialized) struct GeneratedSpecificationTests {
   // MARK: Compared with an interpreter
 
-  /// This test comes first, because one compilation then yields both the optimised program and its IR.
-  @Test(.needs(.linux)) func theGuardFilterAgreesWithTheInterpreter() async throws {
-    let stored = StoredSpecification.protocols
-    let all = try stored.readDescription()
-    // Each model needs a filter of its own, so this takes only one model of each protocol.
-    let models = Array(all.prefix(1)) + Array(all.suffix(1))
-    let reports = try await compare(models, of: stored.sourceFile, ["--sieve", "always", "--threads", "1"])
-
-    let filteredStates = reports.compactMap { $0.integer("sievedStates") }.reduce(0, +)
-    #expect(filteredStates > 0)
-  }
-
   @Test(
     .needs(.linux), arguments: [["--tables", "always", "--threads", "1"], ["--table-rows", "2", "--threads", "2"]])
   func theTransitionCacheAgreesWithTheInterpreter(options: [String]) async throws {

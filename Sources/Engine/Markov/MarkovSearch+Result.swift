@@ -8,7 +8,6 @@ extension MarkovSearch {
   /// run.
   private static let neutralFeatures: Set<SearchFeature> = [
     .faultBudget, .chance, .laterStart, .threads, .fullStorage, .compactStorage, .quantities, .minimization,
-    .guardFilter,
     .tables,
   ]
 

@@ -19,7 +19,7 @@ struct AbstractionStack {
   static func abstractions(of system: TransitionSystem) -> [any Abstraction] {
     let candidates: [(any Abstraction)?] = [
       ErasedValues(of: system), system.reductions.abstractView, DroppedRequests(of: system),
-      system.reductions.deadValues.isEmpty ? nil : system.reductions.deadValues, system.reductions.callReduction,
+      system.reductions.deadFields.isEmpty ? nil : system.reductions.deadFields, system.reductions.callReduction,
     ]
     return candidates.compactMap { $0 }
   }

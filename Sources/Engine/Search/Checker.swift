@@ -15,9 +15,6 @@ public struct Checker {
   public var onProgress: ((Progress) -> Void)?
   /// The ranks of a distributed search. This checker runs on rank 0, and the other ranks call `follow`.
   package var world: Communicator?
-  /// Computes the `behaviour` of the system that the guard filter was built from, if that differs from the searched
-  /// system.
-  package var behaviourOfGuardFilter: (() -> UInt64)?
   /// Whether the caller runs more checks after a successful search. If so, the caller removes the checkpoint.
   package var leavesCheckpoint = false
   /// Facts about the run that affect the plan, but cannot be derived from the options or the system.
@@ -182,7 +179,6 @@ public struct Checker {
     return SearchSetup(
       system: system, plan: plan, options: options, bounds: bounds, workerCount: workers,
       writtenActions: writtenActions ?? system.actions,
-      guardFilterBehaviour: behaviourOfGuardFilter ?? { [system] in system.behaviour },
       isFollowedByChecks: leavesCheckpoint || system.properties.contains { $0.kind == .possible },
       onProgress: onProgress, coverIndex: CoverIndex(of: system, maxBytes: bounds.memory / 8))
   }

@@ -108,7 +108,7 @@ package final class TableTrial {
     defer { reviewed = spent }
 
     // In a long search, lower the estimate of the time needed without the cache. Such a search speeds up after its
-    // first levels, and may also start to use the guard filter.
+    // first levels.
     let plain = spent.time > grace * 32 ? plain * 4 / 5 : plain
     let recentPlain = plain * (spent.work - reviewed.work)
     // The first lookups always miss, so ignore them.

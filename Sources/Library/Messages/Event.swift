@@ -107,8 +107,6 @@ public enum Event: ReflectedCodable, Sendable {
     package var statesOfRanks: [Int] = []
     /// The number of cores, while the search uses network sets.
     package var coreCount: Int?
-    /// Whether successors come from a cache, or the state has Swift collections, which a guard filter cannot read.
-    package var needsNoGuardFilter: Bool = false
     /// Whether an optimised build would hardly be faster.
     package var hardlyRunsCode: Bool = false
     /// Whether the search has finished, and a test of limited size is all that remains.

@@ -2,7 +2,7 @@
 /// the analysis file.
 package struct ReductionSummary: ReflectedCodable, Sendable {
   /// Whether a trial has shown that partial-order reduction is worthwhile. `leavesOutValues` says the same about
-  /// clearing dead fields and messages.
+  /// resetting dead fields.
   package var leavesOutSteps: Bool
   package var leavesOutValues: Bool
   /// The parts that the analysis gave up on, each as a sentence for the report.

@@ -51,7 +51,7 @@ public struct Request: ReflectedCodable, Sendable {
     case summarize(Subject, Summary)
     /// Answers the requests in a named pipe, each with an `Event.line`.
     case serve(Subject, path: String)
-    /// Writes the guard filter to `path`. `code` is the file with the LLVM IR of the specification.
+    /// Does nothing. The case remains so that programs written for releases up to 0.4.3 compile.
     case sieve(Subject, code: String, path: String)
     /// Writes the analysis for a reduced search to `path`. `code` is the file with the LLVM IR of the specification.
     case analyze(Subject, code: String, path: String)

@@ -55,7 +55,7 @@ struct Remarks {
       warn("there was no time left to reconstruct the counterexample")
     }
 
-    if report.verdict == .holds, report.reductions.contains("partial-order") || !report.facts.deadMessages.isEmpty {
+    if report.verdict == .holds, report.hasSkippedOrders {
       note("capacities were not checked: a step that would overflow a container waits instead")
       let title = "some branches were not compared with their formulas, because Z3 gave no answer"
       enumerate(report.unvalidatedParts, after: title)
@@ -68,7 +68,6 @@ struct Remarks {
       report.facts.coveredFields,
       after: "skipped states that differ only by having fewer late requests or more faults, for")
     enumerate(report.facts.deadFields, after: "dead fields (reset while their values cannot matter)")
-    enumerate(report.facts.deadMessages, after: "dead messages (received at once, as they cannot matter)")
     remarks += report.reductionNotes.map { style.dim("--reduce: \($0)") }
     if let loss = report.loss { remarks += loss.remarks.map { style.dim($0) } }
 

@@ -2,7 +2,7 @@ import DistCheckKernel
 
 extension Report: JSONRecord {
   package static let blank: Self = Self()
-  package static let keys: [JSONKey<Self>] = counts + counters + findings
+  package static let keys: [JSONKey<Self>] = counts + findings
   private static let counts: [JSONKey<Self>] = [
     .constant("schema", schema.json), .key("spec", \.specification), .key("model", \.model),
     .key("constants", \.constants.object), .key("verdict", \.verdict), .key("complete", \.isComplete),
@@ -12,14 +12,11 @@ extension Report: JSONRecord {
     .key("peakMemoryBytes", \.peakMemory), .key("searchMemoryBytes", \.searchMemory),
     .key("spilledBytes", \.spilledBytes), .key("diskFailure", \.diskFailure), .key("checkpoint", \.checkpoint),
     .key("stateBits", \.stateBits), .key("threads", \.threads), .key("contention", \.contention),
-    .later("ranks", \.ranks),
+    .later("ranks", \.ranks), .later("sievedStates", \.sievedStates),
   ]
-  private static let counters: [JSONKey<Self>] = SearchStatistics.names.enumerated().map {
-    .later($1, \.facts.statistics.words[$0])
-  }
   private static let findings: [JSONKey<Self>] = [
     .key("strategy", \.strategy), .key("reductions", \.reductions), .later("unvalidated", \.unvalidatedParts),
-    .later("deadFields", \.facts.deadFields), .later("deadMessages", \.facts.deadMessages),
+    .later("deadFields", \.facts.deadFields), .later("deadMessages", \.deadMessages),
     .later("reductionNotes", \.reductionNotes), .key("lossy", \.loss), .later("ghosts", \.facts.ghosts),
     .key("view", \.facts.view), .sparse("assumes", \.facts.fixedInputs),
     .key("from", \.facts.start), .key("size", \.facts.size), .key("scenario", \.scenario),

@@ -167,8 +167,7 @@ extension Report {
     }
     return table(rows) + (facts.droppedRequests.isEmpty ? [] : ["steps that receive dropped requests are not counted"])
       + (facts.mergedSteps.isEmpty ? [] : ["merged steps are not counted; an action that was always merged shows 1"])
-      + (facts.deadMessages.isEmpty && !hasAnyMessages
-        ? [] : ["steps that receive or lose dead messages are not counted"])
+      + (hasAnyMessages ? ["steps that receive or lose dead messages are not counted"] : [])
   }
 }
 

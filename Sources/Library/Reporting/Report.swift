@@ -36,12 +36,11 @@ public struct Report: Equatable, Sendable {
   /// The statistics of each rank in a distributed search. Empty for other searches.
   public var ranks: [RankStatistics] = []
   package var facts: SearchFacts = SearchFacts()
-  /// The number of explored states for which the guard filter (`--sieve`) chose the instances to run.
-  public var sievedStates: Int {
-    get { facts.statistics.sievedStates }
-    set { facts.statistics.sievedStates = newValue }
-  }
-  /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`, `dead-messages`.
+  /// 0, except in reports that releases up to 0.4.3 have saved.
+  public var sievedStates: Int = 0
+  /// Empty, except in reports that releases up to 0.4.3 have saved: the networks whose dead messages were removed.
+  package var deadMessages: [String] = []
+  /// The reductions that were applied, such as `symmetry`, `partial-order` or `dead-fields`.
   public var reductions: [String] = []
   /// In a reduced search, the actions and properties whose formulas were not checked against the compiled code on every
   /// branch.
@@ -270,6 +269,7 @@ extension Report {
     contention = result.contention
     ranks = result.ranks
     facts = result.facts
+    sievedStates = result.sievedStates
     spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description
     checkpoint = result.checkpoint.map {
@@ -281,7 +281,6 @@ extension Report {
     reductions = (result.isSymmetric ? ["symmetry"] : []) + (result.isReduced ? ["partial-order"] : [])
     if hasAnyMessages { reductions.append("any-messages") }
     if !facts.deadFields.isEmpty { reductions.append("dead-fields") }
-    if !facts.deadMessages.isEmpty { reductions.append("dead-messages") }
     if !facts.mergedSteps.isEmpty { reductions.append("merged-calls") }
     if !facts.coveredFields.isEmpty { reductions.append("covering") }
     loss = result.loss
@@ -357,10 +356,10 @@ extension Report {
 
   package var hasAnyMessages: Bool { facts.coreCount != nil }
 
-  var hasShortestPaths: Bool {
-    !isDepthFirst && !hasAnyMessages && !reductions.contains("partial-order") && facts.deadMessages.isEmpty
-      && !facts.hasReducedCalls
-  }
+  /// Whether the search has explored only some orders of independent steps.
+  package var hasSkippedOrders: Bool { reductions.contains("partial-order") || !deadMessages.isEmpty }
+
+  var hasShortestPaths: Bool { !isDepthFirst && !hasAnyMessages && !hasSkippedOrders && !facts.hasReducedCalls }
 
   /// The violated property that the report shows. This is the expected property if it was violated, and otherwise the
   /// one with the shortest counterexample.

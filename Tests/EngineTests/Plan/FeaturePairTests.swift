@@ -83,7 +83,7 @@ import Testing
     }
 
     let changingCounts: Set<SearchFeature> = [
-      .symmetry, .erasure, .fewestFaults, .partialOrder, .view, .deadFields, .deadMessages, .lateRequests, .mergedCalls,
+      .symmetry, .erasure, .fewestFaults, .partialOrder, .view, .deadFields, .lateRequests, .mergedCalls,
       .covering, .anyMessages,
     ]
     if verdict == .holds && changingCounts.isDisjoint(with: pair.features) {
@@ -104,7 +104,7 @@ import Testing
     #expect(replay.violated == plain.violated.map(\.name))
     guard trace.loop == nil else { return }
 
-    let mayBeLonger: Set<SearchFeature> = [.depthFirst, .lossyStorage, .partialOrder, .deadMessages, .mergedCalls]
+    let mayBeLonger: Set<SearchFeature> = [.depthFirst, .lossyStorage, .partialOrder, .mergedCalls]
     if mayBeLonger.isDisjoint(with: run.features) { #expect(trace.steps.count == plain.counterexample?.steps.count) }
   }
 
@@ -120,7 +120,7 @@ import Testing
     }
 
     switch feature {
-    case .symmetry, .partialOrder, .view, .deadFields, .deadMessages:
+    case .symmetry, .partialOrder, .view, .deadFields:
       return try holding.distinctStates < without().distinctStates
     case .fullStorage:
       return try holding.searchMemory != without(adding: .compactStorage).searchMemory
@@ -160,7 +160,6 @@ import Testing
       let names = feature == .covering ? holding.facts.coveredFields : holding.facts.mergedSteps
       return !names.isEmpty
     case .anyMessages: return try holding.facts.coreCount ?? .max < without().distinctStates
-    case .guardFilter: return holding.sievedStates > 0
     case .stepCache where pair.first == .tables: return holding.facts.stepCache == nil
     case .stepCache: return holding.facts.stepCache.map { $0.states > 0 && $0.rows > 0 } ?? false
     case .networkSets: return holding.facts.networkSets?.isUsed == true

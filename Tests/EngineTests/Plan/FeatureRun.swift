@@ -80,14 +80,8 @@ struct FeatureRun: Hashable {
     if uses(.partialOrder) { system.relation = relation(of: system) }
     if uses(.deadFields) {
       let offset = MemoryLayout<State>.offset(of: \.scratch)!
-      system.reductions.deadValues.fields = [
+      system.reductions.deadFields.all = [
         DeadField(name: "scratch", offset: offset, change: .reset([0]), isLive: never)
-      ]
-    }
-    if uses(.deadMessages) {
-      let offset = MemoryLayout<State>.offset(of: \.notes)!
-      system.reductions.deadValues.messages = [
-        DeadMessages(name: "notes", offset: offset, isLive: never, firstBitOfMessage: 8 * system.layout.size)
       ]
     }
     return system
@@ -129,34 +123,12 @@ struct FeatureRun: Hashable {
     }
   }
 
-  /// Writes a guard filter that runs the two instances of "Prepare" only if `isPrepared` is false.
-  private func writeGuardFilter(of system: TransitionSystem, to path: String) throws {
-    var prepared = [UInt64](repeating: 0, count: system.layout.words)
-    prepared.withUnsafeMutableBytes { $0[MemoryLayout<ClimbersState<NoExtra>>.offset(of: \.isPrepared)!] = 1 }
-    let input = UInt16(1 + system.packing.pack(prepared)[0].trailingZeroBitCount)
-
-    var prepare = GuardFilter.Action()
-    prepare.instanceCount = 2
-    prepare.runs = 65
-    prepare.runsAny = 65 + 64
-
-    var guardFilter = GuardFilter(inputWords: 1)
-    guardFilter.wireCount = prepare.runsAny + 1
-    guardFilter.actions = [prepare] + system.actions.dropFirst().map { _ in GuardFilter.Action() }
-    guardFilter.gates = (prepare.runs...prepare.runsAny).map { wire in
-      let isUsed = wire < prepare.runs + prepare.instanceCount || wire == prepare.runsAny
-      return ce_gate(target: UInt16(wire), test: input, yes: 0, no: isUsed ? 1 : 0)
-    }
-    try guardFilter.write(to: path, behaviour: 0)
-  }
-
   // MARK: The search
 
   private func options(in folder: String) -> SearchOptions {
     var options = SearchOptions(threads: uses(.threads) ? 2 : 1)
     options.searchThresholds.sources = 3
     options.searchThresholds.leastShared = 0
-    options.searchThresholds.minFilteredLevel = 1
     options.searchThresholds.saturationChunk = 1
     options.anyMessages = uses(.anyMessages)
     options.checksItself = uses(.selfCheck)
@@ -164,8 +136,6 @@ struct FeatureRun: Hashable {
     options.dropsLateRequests = uses(.lateRequests)
     options.mergesCalls = uses(.mergedCalls)
     options.coversStates = uses(.covering)
-    options.guardFilterUse = uses(.guardFilter) ? .auto : .never
-    options.guardFilterFile = "\(folder)/sieve"
 
     if uses(.depthFirst) { options.strategy = .depthFirst }
     if uses(.lossyStorage) { options.lossy = .hashCompaction(bits: 32) }
@@ -189,7 +159,7 @@ struct FeatureRun: Hashable {
       // A fault budget makes undeclared reads past the end of the state, so "Slip" must bypass the transition cache.
       options.tables.directInterval = 4
     }
-    if options.tables.use == .always && (uses(.guardFilter) || uses(.networkSets)) {
+    if options.tables.use == .always && uses(.networkSets) {
       // Each of the two features handles some of the levels.
       options.tables.use = .auto
       options.tables.leastStates = 30
@@ -215,7 +185,6 @@ struct FeatureRun: Hashable {
     let workspace = try Workspace()
     defer { withExtendedLifetime(workspace) {} }
     let options = options(in: workspace.folder.path)
-    if uses(.guardFilter), let path = options.guardFilterFile { try writeGuardFilter(of: try system(), to: path) }
     guard let saved = options.checkpoint?.folder else { return try search(options, Bounds(), resuming: nil) }
 
     let stopped = try search(options, Bounds(maxDepth: 4), resuming: nil)
@@ -225,7 +194,6 @@ struct FeatureRun: Hashable {
 
   private func search(_ options: SearchOptions, _ bounds: Bounds, resuming folder: String?) throws -> CheckResult {
     func adjust(_ checker: inout Checker) {
-      checker.behaviourOfGuardFilter = { 0 }
       if uses(.witnesses) { checker.wantedWitnesses = ["at the top"] }
     }
 

@@ -26,7 +26,7 @@ import Testing
     #expect(plan.features == [.threads, .spilling])
     #expect(plan.refusal == nil)
     #expect(plan.note(on: .tables)?.hasPrefix("no transition cache, because ") == true)
-    #expect(plan.reason(against: .guardFilter) == nil)
+    #expect(plan.reason(against: .stepCache) == nil)
   }
 
   @Test func twoExplicitRequestsAreRefused() {
@@ -48,10 +48,10 @@ import Testing
     #expect(!plan(demanding: [.distribution, .checkpoints, .fullStorage]).isOn(.fullStorage))
   }
 
-  @Test func onlyAnExplicitGuardFilterRulesOutTheTables() {
-    #expect(plan(preferring: [.guardFilter, .tables], demanding: []).features == [.guardFilter, .tables])
-    #expect(plan(preferring: [.tables], demanding: [.guardFilter]).features == [.guardFilter])
-    #expect(plan(demanding: [.guardFilter, .tables]).refusal?.feature == .tables)
+  @Test func onlyExplicitTablesRuleOutNetworkSets() {
+    #expect(plan(preferring: [.tables, .networkSets], demanding: []).features == [.tables, .networkSets])
+    #expect(plan(preferring: [.networkSets], demanding: [.tables]).features == [.tables])
+    #expect(plan(demanding: [.tables, .networkSets]).refusal?.feature == .networkSets)
   }
 
   /// The engine plans a second time after applying a plan to the system. Both plans must select the same features.

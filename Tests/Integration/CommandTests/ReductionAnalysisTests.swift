@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Tests which fields and messages `--reduce` finds to be dead, and when the search waits for that analysis.
+/// Tests which fields `--reduce` finds to be dead, and when the search waits for that analysis.
 @Suite(.timed) struct ReductionAnalysisTests {
   private func report(_ arguments: String) async throws -> [String: Any] {
     let outcome = try await Library.run("retries.swift --json --no-self-check \(arguments)", on: .retries)
@@ -14,20 +14,17 @@ import Testing
     return try #require(json as? [String: Any], "\(outcome.output)\(outcome.errors)")
   }
 
-  /// The model "tidy" clears its dead values by hand, so reducing the model "lazy" must give the same state count.
-  @Test(.needs(.z3)) func deadValuesAreLeftOut() async throws {
+  /// The model "tidy" clears its dead field by hand, so reducing the model "lazy" must give the same state count.
+  @Test(.needs(.z3)) func deadFieldsAreReset() async throws {
     let tidy = try #require(try await report("--model tidy")["distinctStates"] as? Int)
-    #expect(try await report("--model lazy")["distinctStates"] as? Int ?? 0 > 3 * tidy)
+    #expect(try await report("--model lazy")["distinctStates"] as? Int ?? 0 > tidy)
     let first = try await report("--model lazy --reduce --analyze-first")
     #expect(first["distinctStates"] as? Int == tidy)
-    #expect(first["deadFields"] as? [String] == ["value"] && first["deadMessages"] as? [String] == ["network"])
+    #expect(first["deadFields"] as? [String] == ["value"] && first["deadMessages"] as? [String] == [])
     // The second run uses the cached analysis, whose trial showed that no steps can be postponed.
     let second = try await report("--model lazy --reduce")
     #expect(second["distinctStates"] as? Int == tidy)
-    #expect(second["reductions"] as? [String] == ["dead-fields", "dead-messages"])
-
-    let credulous = try await report("--model credulous --reduce --analyze-first")
-    #expect(credulous["deadMessages"] as? [String] == [])
+    #expect(second["reductions"] as? [String] == ["dead-fields"])
 
     // A bound makes the command wait for the analysis.
     let bounded = try await report("--model stuck --reduce --max-states \(tidy + 1)")

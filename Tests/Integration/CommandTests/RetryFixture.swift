@@ -12,7 +12,6 @@ extension Fixture {
 
     struct Retries: Specification {
       var isTidy = false
-      var heedsAnyAnswer = false
       typealias Number = Bounded<0, 3>
       struct Answer: NetworkMessage { var number: Number, value: Number }
       struct State: Variables {
@@ -25,11 +24,10 @@ extension Fixture {
       var actions: Actions<State> {
         Action("Ask", for: Number.self) { s, _ in s.number < 3 && !s.hasAnswer } then: { s, value in
           s.number += 1
-          if isTidy { s.network = Network(.unordered) }
           s.network.send(Answer(number: s.number, value: value))
         }
         Action("Receive", receiving: \\.network) { s, m in
-          if m.number == s.number || heedsAnyAnswer {
+          if m.number == s.number {
             s.hasAnswer = true
             s.value = m.value
           }
@@ -47,7 +45,6 @@ extension Fixture {
       static var models: Models {
         Model("lazy", Retries()).mayStopAnywhere()
         Model("tidy", Retries(isTidy: true)).mayStopAnywhere()
-        Model("credulous", Retries(heedsAnyAnswer: true)).mayStopAnywhere()
         Model("stuck", Retries()).expects(.deadlocks)
       }
     }

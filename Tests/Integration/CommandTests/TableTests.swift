@@ -185,7 +185,7 @@ import Testing
   @Test(.needs(.deep)) func predicatesOverAGrowingNetworkAreCachedByMessage() async throws {
     let file = Checkout.root.appending(path: "Specs/paxos.swift").path
     let outcome = try await Self.workspace.get().shell(
-      "\"$distcheck\" '\(file)' --model 'three ballots' --json --optimize always --no-self-check --sieve never "
+      "\"$distcheck\" '\(file)' --model 'three ballots' --json --optimize always --no-self-check "
         + "--tables always --max-states 20000")
     let report = try #require(JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
     let tables = try #require(report["tables"] as? [String: Any])

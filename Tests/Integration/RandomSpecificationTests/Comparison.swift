@@ -18,11 +18,10 @@ struct Difference: CustomStringConvertible {
 struct Comparison {
   let command: Command
 
-  /// The sets of search options, which must all give the same result. The guard filter comes first, because one
-  /// compilation then yields both the program and its IR.
+  /// The sets of search options, which must all give the same result.
   static let runs =
     [
-      ["--sieve", "always"], [], ["--storage", "full", "--threads", "1"],
+      [], ["--storage", "full", "--threads", "1"],
       ["--storage", "compact", "--threads", "2", "--tables", "never"],
       ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
       ["--tables", "always", "--threads", "1"], ["--table-rows", "3", "--threads", "2"], ["--optimize", "never"],
@@ -58,9 +57,6 @@ struct Comparison {
         ]
       }
 
-      if arguments.contains("--sieve"), batch.count > 2, reports.values.allSatisfy({ $0.filtered == 0 }) {
-        found.append(Difference(seed: batch[0].seed, model: "all", run: "--sieve", kind: "no sieve", details: name))
-      }
       if arguments.contains("--table-rows"), batch.count > 2, reports.values.allSatisfy({ $0.tabled == 0 }),
         await Requirement.linux.isMet()
       {

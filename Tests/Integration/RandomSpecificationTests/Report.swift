@@ -8,7 +8,6 @@ struct Report {
   var generated = 0
   var depth = 0
   var outside = 0
-  var filtered = 0
   var tabled = 0
   /// Whether the transition cache supplied some successors, and was not abandoned.
   var isServed = false
@@ -32,7 +31,6 @@ struct Report {
   private init(_ object: [String: Any]) {
     func number(_ key: String) -> Int { object[key] as? Int ?? -1 }
     verdict = object["verdict"] as? String ?? "none"
-    filtered = number("sievedStates")
     let tables = object["tables"] as? [String: Any]
     tabled = tables?["states"] as? Int ?? 0
     isServed = tabled > 0 && tables?["givenUp"] as? String == nil

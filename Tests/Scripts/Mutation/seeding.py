@@ -155,7 +155,7 @@ def first_test(what: str) -> str | None:
 def remove_notes(copy: Path) -> None:
     """What one run has stored next to the compiled specifications must not affect a run with another fault."""
     for cache in ("cache", ".build/debug/test-cache"):
-        for prefix in ("compared", "sieve", "reduction"):
+        for prefix in ("compared", "reduction"):
             for note in copy.glob(f"{cache}/*/{prefix}-*"):
                 note.unlink(missing_ok=True)
 

@@ -244,23 +244,6 @@ static inline ptrdiff_t ce_seek_in_line(const uint32_t *line, uint32_t tag, uint
   return __builtin_ctz(bits | 1u << 16);
 }
 
-// MARK: Circuits
-
-/// The number of 64-bit words in a wire of the circuit. A wire carries one bit per state.
-static const ptrdiff_t CE_WIRE_WORDS = 8;
-
-/// A multiplexer gate: `target = test ? yes : no`, bit by bit. `yes` and `no` hold a wire index shifted left by one,
-/// with the low bit set if the input is negated.
-typedef struct {
-  uint16_t target, test, yes, no;
-} ce_gate;
-
-/// Evaluates the gates in order.
-void ce_run_gates(const ce_gate *gates, size_t count, uint64_t *wires);
-
-/// Transposes 64 wires in place: in each of their words, bit j of wire i becomes bit i of wire j.
-void ce_transpose_wires(uint64_t *wires);
-
 // MARK: Faults
 
 typedef enum {

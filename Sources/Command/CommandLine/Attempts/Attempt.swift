@@ -21,7 +21,7 @@ struct Attempt: Equatable, Sendable {
     /// A plain search, while the static analysis runs in another process.
     case whileAnalyzing
     /// Uses the finished analysis. The attempt that waited for the analysis has used a part of the timeout.
-    case analyzed(leavesOutSteps: Bool, after: Duration)
+    case analyzed(after: Duration)
     /// Runs the analysis first, however long it takes, and uses it even if it gains little.
     case analyzedFirst
   }
@@ -33,7 +33,7 @@ struct Attempt: Equatable, Sendable {
     case needsOptimizedBuild
     case cannotMergeCalls
     /// The analysis has found a reduction before the plain search had a final result.
-    case analysisFinished(leavesOutSteps: Bool, after: Duration)
+    case analysisFinished(after: Duration)
     case networkIsFull(capacity: Int)
     /// - Parameter hasSearched: Whether the attempt has explored states, and so may have written a checkpoint.
     case flatCodeHasFailed(because: String, hasSearched: Bool)

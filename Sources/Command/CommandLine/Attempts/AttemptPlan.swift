@@ -29,9 +29,9 @@ struct AttemptPlan: Equatable, Sendable {
     case .cannotMergeCalls:
       guard attempt.reduction == .mergedCalls else { return nil }
       next.reduction = .whileAnalyzing
-    case .analysisFinished(let leavesOutSteps, let time):
+    case .analysisFinished(let time):
       guard attempt.reduction == .whileAnalyzing else { return nil }
-      next.reduction = .analyzed(leavesOutSteps: leavesOutSteps, after: time)
+      next.reduction = .analyzed(after: time)
     case .flatCodeHasFailed(let explanation, let hasSearched):
       guard attempt.build == .requested, mayRepeatSearch || !hasSearched else { return nil }
       next.build = .ordinary(because: explanation)

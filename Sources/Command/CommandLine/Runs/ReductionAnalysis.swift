@@ -41,9 +41,7 @@ struct ReductionAnalysis: Sendable {
     usesSymmetry: Bool, timeout: Duration?, _ search: @escaping @Sendable () async throws -> Report
   ) async throws -> Report {
     let start = ContinuousClock.now
-    func retry(with summary: ReductionSummary) -> Attempt.Reason {
-      .analysisFinished(leavesOutSteps: summary.leavesOutSteps, after: .now - start)
-    }
+    func retry() -> Attempt.Reason { .analysisFinished(after: .now - start) }
 
     let plan = SearchPlan(RequestedFeatures(demanding: usesSymmetry ? [.symmetry, .deadFields] : [.deadFields]))
     func gains(_ summary: ReductionSummary) -> Bool {
@@ -51,7 +49,7 @@ struct ReductionAnalysis: Sendable {
     }
 
     var analysis: Result<ReductionSummary, CommandError>? = stored.flatMap { $0.isFinal ? .success($0) : nil }
-    if case .success(let summary)? = analysis, gains(summary) { throw retry(with: summary) }
+    if case .success(let summary)? = analysis, gains(summary) { throw retry() }
     return try await withThrowingTaskGroup(of: Arrival.self) { group in
       defer { group.cancelAll() }
       group.addTask { .report(try await search()) }
@@ -77,7 +75,7 @@ struct ReductionAnalysis: Sendable {
         case .report(let report) where report.verdict == .violated: return report
         case .report(let report): found = report
         case .analysis(.success(let summary)) where gains(summary) && Interrupts.count == 0 && !isOver:
-          throw retry(with: summary)
+          throw retry()
         case .analysis(let result): analysis = result
         case .endOfGrace: isLate = true
         case .endOfTime: isOver = true

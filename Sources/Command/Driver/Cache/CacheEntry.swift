@@ -12,7 +12,8 @@ package struct CacheEntry {
   let folder: URL
 
   package static let notePrefix = "compared-"
-  package static let guardFilterPrefix = "sieve-"
+  /// Releases up to 0.4.3 have left files with this prefix in their entries.
+  private static let guardFilterPrefix: String = "sieve-"
   package static let reductionPrefix = "reduction-"
   private static let magic = "distcheck entry 1"
 

@@ -20,7 +20,7 @@ package final class Builds: Sendable {
     /// A task returns nil if it is cancelled.
     var tasks: [Build: Task<SpecificationCompiler.Outcome?, Never>] = [:]
     var printed: Set<String> = []
-    /// The LLVM IR of the latest optimised build of each scope. It is kept so that a guard filter or a proof does not have
+    /// The LLVM IR of the latest optimised build of each scope. It is kept so that `--reduce` or a proof does not have
     /// to run the Swift compiler again.
     var lastIR: [Build.Scope: (build: Build, text: String)] = [:]
     /// For each model, the hashes that the unoptimised build computed for a comparison before the optimised build was

@@ -26,7 +26,7 @@ package enum CompilerStage: String, CaseIterable, Sendable {
     case .optimization: "searches are many times slower"
     case .inlining: "searches can take twice as long"
     case .tracing: "searches have no transition cache"
-    case .translation: "there is no guard filter, and prove, --reduce and explanations of guards are unavailable"
+    case .translation: "prove, --reduce and explanations of guards are unavailable"
     }
   }
 }
@@ -172,7 +172,8 @@ package struct CompilerTrial: Sendable {
       failing += stage.withDependants
     }
 
-    if try await report("--sieve", "always")["sievedStates"].integer ?? 0 == 0 { failing.append(.translation) }
+    let reductions = try await report("--reduce", "--analyze-first")["reductions"].array
+    if !reductions.contains("partial-order") { failing.append(.translation) }
     return Set(failing)
   }
 

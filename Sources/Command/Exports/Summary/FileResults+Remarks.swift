@@ -16,7 +16,7 @@ extension Report {
     if let view = facts.view { limits.append("hold only if the view \(view.quoted) is right") }
     if let phrase = facts.fixedInputs.phrase { limits.append("were checked only with \(phrase)") }
     if let start = facts.start { limits.append("were checked only from \(start.quoted) onwards") }
-    if reductions.contains("partial-order") || !facts.deadMessages.isEmpty || facts.hasReducedCalls {
+    if hasSkippedOrders || facts.hasReducedCalls {
       limits.append("hold only if no container overflows, which a reduced search does not check")
     }
     if !unvalidatedParts.isEmpty {

@@ -39,17 +39,15 @@ extension AbstractView: Abstraction {
   package func describe(in result: inout CheckResult) { result.facts.view = name }
 }
 
-extension DeadValues: Abstraction {
+extension DeadFields: Abstraction {
+  /// Returns the path unchanged, because resetting a field does not change how steps are numbered.
   package func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool)
     -> Path?
   {
-    messages.isEmpty ? path : execution(of: path, in: concrete, comesToRest: isDeadlock)
+    path
   }
 
-  package func describe(in result: inout CheckResult) {
-    result.facts.deadFields = fields.map(\.name).withoutRepetitions
-    result.facts.deadMessages = messages.map(\.name).withoutRepetitions
-  }
+  package func describe(in result: inout CheckResult) { result.facts.deadFields = all.map(\.name).withoutRepetitions }
 }
 
 /// Adapts a system's `Erasure`, which omits values that nothing reads, to the `Abstraction` protocol.

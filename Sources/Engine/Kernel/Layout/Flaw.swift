@@ -60,10 +60,4 @@ package struct Flaw: Equatable {
     place: engine,
     message: "the search missed a step that may be part of a cycle; this is a bug in distcheck, unless the "
       + "specification is not deterministic", namesState: true)
-
-  package static let guardFilterDisagrees = Flaw(
-    place: engine,
-    message:
-      "the guard filter wrongly skipped an enabled step; this is a bug in distcheck, unless the specification is "
-      + "not deterministic; check with --sieve never", namesState: true)
 }

@@ -99,9 +99,6 @@ public struct SearchOptions: Equatable, Sendable {
   package var mergesCalls: Bool = false
   /// Whether the search of a program with calls skips the states that an earlier state covers; see `Covering`.
   package var coversStates: Bool = false
-  package var guardFilterUse: ShortcutUse = .auto
-  /// The file that holds the system's guard filter (`GuardFilter`), or will hold it once another process has built it.
-  package var guardFilterFile: String?
   /// Whether to look only for violations of temporal properties. A property that is not violated then gets no verdict.
   package var seeksLassosOnly = false
 

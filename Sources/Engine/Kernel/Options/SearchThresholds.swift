@@ -10,9 +10,6 @@ package struct SearchThresholds: Equatable, Sendable {
   /// looking them up.
   package var sources = 64
   package var successors = Self.maxSuccessors
-  /// The minimum number of states in a block or level for which the guard filter is used. When it is used, blocks grow
-  /// to the filter's capacity.
-  package var minFilteredLevel = 128
   /// In a deep search, levels with at most this many states skip the usual bookkeeping between levels.
   package var narrowLevel = 24
   /// In a deep search, a single worker explores any level that is expected to take less time than this.

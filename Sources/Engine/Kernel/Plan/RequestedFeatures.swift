@@ -26,8 +26,6 @@ package struct RequestedFeatures: Equatable, Sendable {
     demand(.compactStorage, if: options.storage == .compact)
     demand(.fullStorage, if: options.storage == .full)
 
-    prefer(.guardFilter, if: options.guardFilterUse == .auto)
-    demand(.guardFilter, if: options.guardFilterUse == .always)
     prefer(.tables, if: options.tables.use == .auto)
     demand(.tables, if: options.tables.use == .always)
     demand(.networkSets, if: options.networkSets.use == .always)
@@ -47,8 +45,7 @@ package struct RequestedFeatures: Equatable, Sendable {
     demand(.view, if: system.reductions.abstractView != nil)
 
     demand(.partialOrder, if: system.reductions.relation != nil)
-    demand(.deadFields, if: !system.reductions.deadValues.fields.isEmpty)
-    demand(.deadMessages, if: !system.reductions.deadValues.messages.isEmpty)
+    demand(.deadFields, if: !system.reductions.deadFields.isEmpty)
 
     demand(.temporalProperties, if: options.checksLiveness && system.properties.contains(where: \.isTemporal))
     prefer(.quantities, if: options.checksLiveness && !system.quantities.isEmpty)

@@ -11,7 +11,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
   case selfCheck
 
   // Reductions of the state space.
-  case partialOrder, view, deadFields, deadMessages
+  case partialOrder, view, deadFields
 
   // Checks other than safety, and extra output.
   case temporalProperties, quantities, witnesses, minimization
@@ -20,10 +20,10 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
   case mergedCalls, covering
 
   // Optimisations that the search applies automatically.
-  case lateRequests, guardFilter, tables, stepCache, networkSets
+  case lateRequests, tables, stepCache, networkSets
 
-  /// The three reductions of `--reduce` that need an analysis of the compiled code.
-  package static let reductions: [SearchFeature] = [.partialOrder, .deadFields, .deadMessages]
+  /// The two reductions of `--reduce` that need an analysis of the compiled code.
+  package static let reductions: [SearchFeature] = [.partialOrder, .deadFields]
 
   package var title: String {
     switch self {
@@ -47,7 +47,6 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .partialOrder: "partial-order reduction"
     case .view: "view"
     case .deadFields: "resetting of dead fields"
-    case .deadMessages: "removal of dead messages"
     case .temporalProperties: "temporal properties"
     case .quantities: "quantities"
     case .witnesses: "witnesses"
@@ -55,7 +54,6 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .mergedCalls: "merged calls"
     case .covering: "covering"
     case .lateRequests: "dropping of late requests"
-    case .guardFilter: "guard filter"
     case .tables: "transition cache"
     case .stepCache: "step cache"
     case .networkSets: "network sets"
@@ -79,10 +77,9 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .fullStorage: "--storage full"
     case .compactStorage: "--storage compact"
     case .selfCheck: "--self-check"
-    case .partialOrder, .deadFields, .deadMessages, .mergedCalls, .covering: "--reduce"
+    case .partialOrder, .deadFields, .mergedCalls, .covering: "--reduce"
     case .witnesses: "--witness"
     case .minimization: "--minimize"
-    case .guardFilter: "--sieve always"
     case .tables: "--tables always"
     case .networkSets: "--network-sets always"
     case .chance, .erasure, .pooledValues, .view, .temporalProperties, .quantities, .lateRequests, .stepCache: nil

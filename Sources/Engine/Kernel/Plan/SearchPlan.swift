@@ -51,8 +51,7 @@ package struct SearchPlan: Sendable {
     var system = system
     if !isOn(.partialOrder) { system.reductions.relation = nil }
     if !isOn(.view) { system.reductions.abstractView = nil }
-    if !isOn(.deadFields) { system.reductions.deadValues.fields = [] }
-    if !isOn(.deadMessages) { system.reductions.deadValues.messages = [] }
+    if !isOn(.deadFields) { system.reductions.deadFields = DeadFields() }
     return system
   }
 

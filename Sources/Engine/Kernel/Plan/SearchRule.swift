@@ -51,7 +51,7 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.anyMessages], with: [.chance], .refuses, "network access cannot be analysed in code that uses random draws"),
     SearchRule(
-      [.fewestFaults, .distribution, .depthFirst, .selfCheck, .minimization, .guardFilter, .tables]
+      [.fewestFaults, .distribution, .depthFirst, .selfCheck, .minimization, .tables]
         + SearchFeature.reductions,
       with: [.anyMessages], .refuses,
       "a search with any number of messages has its own way of selecting and caching steps"),
@@ -113,13 +113,10 @@ package struct SearchRule: Sendable {
       "symmetry and --from can lead to states that the analysis has not covered"),
     // Resetting a dead field for one process but not for another would give symmetric states different successors.
     SearchRule(
-      [.deadFields, .deadMessages], with: [.symmetry], .turnsOff, "removing dead values could break the symmetry"),
-    // Losing a dead message uses up part of the fault budget, which can lead to a deadlock.
-    SearchRule(
-      [.deadMessages], with: [.faultBudget], .turnsOff, "losing a dead message can still use up the fault budget"),
+      [.deadFields], with: [.symmetry], .turnsOff, "resetting dead fields could break the symmetry"),
     SearchRule(
       [.view], with: [.partialOrder], .turnsOff, "partial-order reduction analyses the steps without the view"),
-    SearchRule([.deadFields, .deadMessages], with: [.view], .turnsOff, "the view decides which states are equal"),
+    SearchRule([.deadFields], with: [.view], .turnsOff, "the view decides which states are equal"),
   ]
 
   private static let checks: [SearchRule] = [
@@ -160,7 +157,7 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.covering], with: [.lossyStorage], .turnsOff, "skipping covered states needs full states, not just their hashes"),
     SearchRule(
-      [.guardFilter, .tables], with: [.mergedCalls, .covering], .turnsOff, "call reduction changes a state's successors"
+      [.tables], with: [.mergedCalls, .covering], .turnsOff, "call reduction changes a state's successors"
     ),
   ]
 
@@ -180,22 +177,19 @@ package struct SearchRule: Sendable {
     ),
 
     SearchRule(
-      [.guardFilter, .tables], with: [.depthFirst], .refuses, "a depth-first search does not work level by level"),
-    SearchRule([.guardFilter, .tables], with: [.selfCheck], .refuses, "the self-check runs every step"),
-    SearchRule([.guardFilter, .tables], in: .versionComparison, "a comparison of two versions runs every step"),
+      [.tables], with: [.depthFirst], .refuses, "a depth-first search does not work level by level"),
+    SearchRule([.tables], with: [.selfCheck], .refuses, "the self-check runs every step"),
+    SearchRule([.tables], in: .versionComparison, "a comparison of two versions runs every step"),
     SearchRule(
-      [.guardFilter, .tables], with: [.partialOrder], .refuses,
+      [.tables], with: [.partialOrder], .refuses,
       "partial-order reduction already decides which steps to run"),
     SearchRule(
-      [.guardFilter, .tables], with: [.pooledValues], .turnsOff, "the code of Swift collections cannot be analysed"),
+      [.tables], with: [.pooledValues], .turnsOff, "the code of Swift collections cannot be analysed"),
     SearchRule(
-      [.guardFilter, .tables], with: [.view], .turnsOff, "the view has to be applied to every successor state"),
+      [.tables], with: [.view], .turnsOff, "the view has to be applied to every successor state"),
     SearchRule(
-      [.guardFilter], with: [.erasure, .lateRequests, .chance], .turnsOff,
-      "guard filtering cannot handle roles, ghost fields or random draws"),
-    SearchRule(
-      [.tables], with: [.deadFields, .deadMessages], .turnsOff,
-      "dead values have to be removed from every successor state"),
+      [.tables], with: [.deadFields], .turnsOff,
+      "dead fields have to be reset in every successor state"),
     SearchRule(
       [.tables], with: [.lossyStorage, .fullStorage], .refuses, "the transition cache needs compact storage"),
     SearchRule(
@@ -204,9 +198,6 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.tables], with: [.symmetry], if: .temporalProperties, .turnsOff,
       "checking temporal properties under symmetry needs the permutation of each step"),
-    SearchRule(
-      [.tables], with: [.guardFilter], .refusesExplicitRequests,
-      "a search uses either the transition cache or the guard filter, but not both"),
   ]
 
   private static let stepCache: [SearchRule] = [
@@ -226,9 +217,6 @@ package struct SearchRule: Sendable {
       "the step cache cannot handle the networks of services"),
     SearchRule([.stepCache], with: [.tables], .limits, "the step cache is used only while the transition cache is off"),
     SearchRule([.stepCache], with: [.chance], .turnsOff, "the step cache cannot remember random draws"),
-    SearchRule(
-      [.stepCache], with: [.guardFilter], .refusesExplicitRequests,
-      "a search uses either the step cache or the guard filter, but not both"),
   ]
 
   private static let networkSets: [SearchRule] = [
@@ -251,7 +239,7 @@ package struct SearchRule: Sendable {
     SearchRule([.networkSets], in: .versionComparison, "a comparison of two versions runs every step"),
     SearchRule([.networkSets], in: .stateLimit, "network sets cannot stop at a given number of states"),
     SearchRule(
-      [.networkSets], with: [.guardFilter, .tables], .refusesExplicitRequests,
-      "the guard filter and the caches work on single states"),
+      [.networkSets], with: [.tables], .refusesExplicitRequests,
+      "the caches work on single states"),
   ]
 }

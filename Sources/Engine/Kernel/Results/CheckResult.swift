@@ -149,11 +149,8 @@ public struct CheckResult {
   /// The statistics of each rank in a distributed search. Empty otherwise.
   public var ranks: [RankStatistics] = []
   package var facts: SearchFacts = SearchFacts()
-  /// The number of explored states for which the guard filter chose the instances to run.
-  public var sievedStates: Int {
-    get { facts.statistics.sievedStates }
-    set { facts.statistics.sievedStates = newValue }
-  }
+  /// Always 0. It remains so that programs written for releases up to 0.4.3 compile.
+  public var sievedStates: Int = 0
   /// The number of bits of a state that can differ between states.
   public var stateBits: Int = 0
   public var constants: [(name: String, value: Value)]

@@ -4,7 +4,6 @@
 /// overlapping-access errors in code that reads one property while modifying another.
 package struct SearchFacts: Equatable, Sendable {
   package var plan: [PlanEntry] = []
-  package var statistics: SearchStatistics = SearchStatistics()
   /// Whether `mayStop` was true in every explored state, so that the deadlock check could not have failed.
   package var mayStopEverywhere: Bool = false
   /// The statistics of the transition cache, or nil if the search did not try to use it.
@@ -19,8 +18,6 @@ package struct SearchFacts: Equatable, Sendable {
   package var coreCount: Int?
   /// The fields that the search reset in states where their values could no longer be read.
   package var deadFields: [String] = []
-  /// The networks from which the search immediately removed messages that could no longer have an effect.
-  package var deadMessages: [String] = []
   /// The services and methods whose late requests the search dropped.
   package var droppedRequests: [String] = []
   /// The actions that the search merged into the preceding step.

@@ -81,7 +81,7 @@ package struct JudgedSteps {
 extension TransitionSystem {
   /// Whether renumbering counters is the only change that is made to a successor after the action has run.
   package var renumbersLast: Bool {
-    renumber != nil && reductions.abstractView == nil && reductions.flawOfView == nil && reductions.deadValues.isEmpty
+    renumber != nil && reductions.abstractView == nil && reductions.flawOfView == nil && reductions.deadFields.isEmpty
       && actions.allSatisfy { $0.unnumbered != nil && $0.bare != nil }
   }
 }

@@ -21,6 +21,7 @@ extension TransitionSystem {
     package var links: [InferredLinks] = []
     package var prefixes: UniquePrefixes = UniquePrefixes([])
     package var views: [StateView] = []
+    package var participants: (any ParticipantInference)?
     /// Recomputes the states of an execution with counters that keep growing instead of being renumbered. Returns nil
     /// if they grow too large. Set only if counters are renumbered.
     package var growth: ((_ initial: [UInt64], [Path.Choice]) -> [[UInt64]]?)?

@@ -4,9 +4,9 @@ extension TransitionSystem {
   package struct Reductions {
     package var relation: StepRelation?
     /// The fields and messages that a reduced search takes out of the states that it stores.
-    package var deadValues: DeadValues = DeadValues()
-    /// The actions as they were before `deadValues` was applied, or nil if it has not been applied.
-    package var actionsWithDeadValues: [ActionTable]?
+    package var deadFields: DeadFields = DeadFields()
+    /// The actions as they were before `deadFields` was applied, or nil if it has not been applied.
+    package var actionsWithDeadFields: [ActionTable]?
     /// Removes unread values from a search's states. Nil if the specification has neither ghost fields nor roles.
     package var erasure: (any Erasure)?
     /// Drops late requests from a search's states. Nil if no request can become late.

@@ -289,12 +289,9 @@ final class AnyMessagesCheck {
     guard let onProgress = setup.onProgress, .now - lastProgress >= .milliseconds(500) else { return }
     lastProgress = .now
 
-    var progress = Progress(
+    let progress = Progress(
       distinctStates: search.exploredStates, generatedStates: generatedStates, depth: search.depth,
       queued: search.queuedStates, elapsed: .now - start, memory: Machine.peakMemory)
-    // Claim that the transition cache is on, so that the command-line tool does not build a guard filter, which this
-    // search could not use.
-    progress.needsNoGuardFilter = true
     onProgress(progress)
   }
 }

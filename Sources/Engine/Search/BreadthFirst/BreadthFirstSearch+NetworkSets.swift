@@ -15,7 +15,6 @@ extension BreadthFirstSearch {
         progress.distinctStates = max(progress.distinctStates, Int(clamping: sets.knownStateCount ?? sets.stateCount))
         progress.depth = sets.depth ?? 0
         progress.coreCount = sets.coreCount
-        progress.needsNoGuardFilter = true
         progress.hardlyRunsCode = false
       }
     }

@@ -79,7 +79,6 @@ extension BreadthFirstSearch {
     result.stateBits = packing.bits
     result.threads = pool.count
     result.contention = contention
-    for workerState in workerStates { result.facts.statistics.add(workerState.pointee.statistics) }
     result.facts.tables = tableSupervisor?.tableStatistics
     result.facts.stepCache = stepCacheSupervisor?.statistics
     result.searchMemory = byteCount

@@ -40,8 +40,6 @@ final class BreadthFirstSearch<Store: StateStore> {
   private let report: ((Progress) -> Void)?
   private var nextReport: ContinuousClock.Instant
   let liveness: Liveness?
-  /// The file to check for a guard filter. Nil once the filter is loaded, or if none is wanted.
-  var guardFilterFile: (path: String, behaviour: () -> UInt64)?
   /// Turns the transition cache on and off. Nil unless the plan uses the cache. Only the initialiser sets it.
   private(set) var tableSupervisor: TableSupervisor?
   /// The same for the step cache.
@@ -90,9 +88,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     spiller = Spiller(store, spill, arena, memory: bounds.memory)
     checkpointer = Checkpointer(store, spill, schedule, system)
     rebuilder = Rebuilder(store, spill: spill)
-    if plan.isOn(.guardFilter), let path = setup.options.guardFilterFile {
-      guardFilterFile = (path, setup.guardFilterBehaviour)
-    }
 
     report = setup.onProgress
     start = ContinuousClock.now
@@ -159,7 +154,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     expanders = workers.map { Expander($0, store, arena) }
     workerStates = expanders.map(\.workerState)
     liveness = other.liveness
-    guardFilterFile = other.guardFilterFile
     peers = other.peers
     networkSetSupervisor = other.networkSetSupervisor
     isFollowedByChecks = other.isFollowedByChecks
@@ -297,7 +291,7 @@ final class BreadthFirstSearch<Store: StateStore> {
       // The step cache is only tried while the transition cache is off, which is faster where it works.
       if stepCacheSupervisor?.isOn != true { tableSupervisor?.beginLevel(size: size) }
       if tables == nil { stepCacheSupervisor?.beginLevel(size: size) }
-      let blocks = FrontierBlocks(segment, workers: pool.count, maxEntries: blockSize(levelSize: size))
+      let blocks = FrontierBlocks(segment, workers: pool.count, maxEntries: blockSize)
 
       control.pointee.nextBlock = 0
       let isSmall = isForOneWorker(blocks)
@@ -321,10 +315,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  private func blockSize(levelSize: Int) -> Int {
-    if tables != nil { return min(4 * thresholds.sources, Int(CE_DESCENT_SOURCES)) }
-    return activeCache == nil ? lookForGuardFilter(levelSize: levelSize) : thresholds.sources
-  }
+  private var blockSize: Int { tables == nil ? thresholds.sources : min(4 * thresholds.sources, Int(CE_DESCENT_SOURCES)) }
 
   /// Returns the next segment of the level, with as many states as fit in memory.
   private func loadSegment() -> [FrontierRun]? {
@@ -488,7 +479,6 @@ final class BreadthFirstSearch<Store: StateStore> {
       distinctStates: storedStates, generatedStates: counters.generatedStates, depth: depth,
       queued: storedStates - counters.exploredStates, elapsed: elapsed,
       property: liveness?.current.map { system.properties[$0].name }, activity: activity, memory: MachineMemory.peak)
-    progress.needsNoGuardFilter = activeCache != nil || system.hasPooledValues
     progress.hardlyRunsCode = liveness?.isWanted != true && stepCacheSupervisor?.hardlyRunsCode == true
     adjust(&progress)
     report(progress)

@@ -272,7 +272,6 @@ final class DepthFirstSearch {
     control.pointee.beginPhase()
     result.elapsed = elapsed
     result.unfinished = counted.unfinished
-    result.facts.statistics = counted.statistics
 
     result.distinctStates = store.count
     result.generatedStates = counted.generatedStates

@@ -89,13 +89,12 @@ final class Rank: SearchPeers {
       states, world.bytesSent - start.bytesSent, Int((world.timeWaited - start.timeWaited) / .microseconds(1)),
       MachineMemory.peak, result.threads, exchange.largestInbox, result.searchMemory, result.spilledBytes,
     ]
-    for number in numbers + result.facts.statistics.words { writer.put(number) }
+    for number in numbers { writer.put(number) }
     writer.put(result.unfinished) { $0.put($1) }
     writer.put(result.diskFailure) { $1.write(to: &$0, in: world) }
 
     result.searchMemory = 0
     result.spilledBytes = 0
-    result.facts.statistics = SearchStatistics()
     result.diskFailure = diskFailure
     for var reader in world.allGather(writer.words).map({ WordReader($0) }) {
       result.ranks.append(
@@ -104,9 +103,6 @@ final class Rank: SearchPeers {
           peakMemoryBytes: reader.number(), threads: reader.number(), mostBatchesWaiting: reader.number()))
       result.searchMemory += reader.number()
       result.spilledBytes += reader.number()
-      var statistics = SearchStatistics()
-      statistics.words = statistics.words.map { _ in reader.number() }
-      result.facts.statistics.add(statistics)
       let unfinished = reader.optional { $0.text() }
       let failure = reader.optional { FileError(&$0) }
       result.unfinished = result.unfinished ?? unfinished

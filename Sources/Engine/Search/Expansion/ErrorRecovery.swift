@@ -21,7 +21,7 @@ struct ErrorRecovery: WorkerFeature {
   let state: UnsafeMutablePointer<State> = .filled(with: State())
 
   /// Identifies the evaluation that failed, records it, and makes `advance` continue after it.
-  func recover(_ fault: EvaluationError, _ filtered: UnsafePointer<FilteredBlock>?) {
+  func recover(_ fault: EvaluationError) {
     if fault.isEndless {
       let part: SpecificationPart? =
         switch workerState.pointee.site {
@@ -38,7 +38,7 @@ struct ErrorRecovery: WorkerFeature {
       // Skip partial-order reduction for this state. Expanding it fully will find the step that fails.
       workerState.pointee.site = .none
       workerState.pointee.source += 1
-    case .expanding: recoverExpanding(fault, filtered)
+    case .expanding: recoverExpanding(fault)
     case .flushing:
       precondition(!state.pointee.isCareful, "an evaluation error outside the specification: \(fault.message)")
       state.pointee.isCareful = true
@@ -56,7 +56,7 @@ struct ErrorRecovery: WorkerFeature {
   }
 
   /// Tries the instances of the action one by one, each under its own error handler, until one fails again.
-  private func recoverExpanding(_ fault: EvaluationError, _ filtered: UnsafePointer<FilteredBlock>?) {
+  private func recoverExpanding(_ fault: EvaluationError) {
     let words = workspace.packing.stateWords
     let source = workerState.pointee.source
     let state = block.sources + source * words
@@ -82,8 +82,6 @@ struct ErrorRecovery: WorkerFeature {
       let count = workerState.pointee.count
       let ordinal = workerState.pointee.ordinal
       workerState.pointee.ordinal = action.ordinal(after: ordinal, in: state)
-      let choice = Path.Choice(action: workerState.pointee.action, ordinal: ordinal)
-      if filtered?.pointee.isSkipped(choice, in: source) ?? false { continue }
 
       do {
         try catchingEvaluationErrors {

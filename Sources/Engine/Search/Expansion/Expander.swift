@@ -93,7 +93,6 @@ final class Expander<Store: StateStore> {
     workerState.pointee.ordinal = 0
     workerState.pointee.taken = 0
     workerState.pointee.hasMemos = true
-    worker.guardFilter?.filterSources()
     skipCoveredSources(count: count, depth: depth)
   }
 
@@ -122,7 +121,7 @@ final class Expander<Store: StateStore> {
         do throws(EvaluationError) {
           try catchingEvaluationErrors { self.advance() }
         } catch {
-          worker.recovery.recover(error, worker.guardFilter?.filtered)
+          worker.recovery.recover(error)
         }
       }
     }
@@ -137,20 +136,14 @@ final class Expander<Store: StateStore> {
       if !isDone { return }
     }
 
-    let filteredBlock = worker.guardFilter?.filtered
     let words = packing.stateWords
     let sourceCount = workerState.pointee.sourceCount
     let actionCount = system.actions.count
     while workerState.pointee.action < actionCount && sourceCount > 0 {
       let action = workerState.pointee.action
       let expand = system.actions[action].expand
-      let filtered = filteredBlock.flatMap { $0.pointee.isFiltered(action) ? $0 : nil }
-      while true {
-        if let filtered {
-          workerState.pointee.source = filtered.pointee.source(for: action, from: workerState.pointee.source)
-        }
+      while workerState.pointee.source < sourceCount {
         let source = workerState.pointee.source
-        guard source < sourceCount else { break }
         if block.isSettled[source] {
           workerState.pointee.source &+= 1
           continue
@@ -168,18 +161,8 @@ final class Expander<Store: StateStore> {
           next: UnsafeMutableRawPointer(block.successors + count &* words), room: block.capacity &- count,
           stride: words &* 8, ordinals: block.ordinals + count)
         let state = block.sources + source &* words
-        let first = workerState.pointee.ordinal
-        var next = -1
         ce_enter()
-        if let filtered {
-          var run = filtered.pointee.instances(of: action, in: source, from: first)
-          while !run.isEmpty && next < 0 {
-            next = expand(state, &buffer, run.lowerBound, run.upperBound)
-            run = filtered.pointee.instances(of: action, in: source, from: run.upperBound)
-          }
-        } else {
-          next = expand(state, &buffer, first, Int.max)
-        }
+        let next = expand(state, &buffer, workerState.pointee.ordinal, Int.max)
         ce_leave()
 
         workerState.pointee.keep(block.capacity &- buffer.room &- count, of: source, in: block)
@@ -202,9 +185,6 @@ final class Expander<Store: StateStore> {
 
     checkStopping(sourceCount: sourceCount)
     if worker.sampler.seeksReaders() { worker.sampler.offerReaders(among: 0..<sourceCount) }
-    if let guardFilter = worker.guardFilter, guardFilter.countSkips() > 0 {
-      worker.cycleHints.pointee.isAcyclicSoFar = false
-    }
     workerState.pointee.exploredStates += sourceCount
     workerState.pointee.sourceCount = 0
   }
@@ -214,10 +194,7 @@ final class Expander<Store: StateStore> {
   private func checkStopping(sourceCount: Int) {
     while workerState.pointee.source < sourceCount {
       let source = workerState.pointee.source
-      // If the guard filter has skipped a step, the state is not idle: such a step leads outside the state constraint,
-      // so it must change the state.
-      let isUnchanged = block.successorCounts[source] == 0 || worker.stopping.mayBeStall(source)
-      let isIdle = isUnchanged && !(worker.guardFilter?.skipsStep(of: source) ?? false)
+      let isIdle = block.successorCounts[source] == 0 || worker.stopping.mayBeStall(source)
       if isIdle || !workerState.pointee.stopping.isRestricted { evaluateMayStop(in: source, isIdle: isIdle) }
       workerState.pointee.source &+= 1
     }

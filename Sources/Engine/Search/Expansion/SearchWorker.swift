@@ -16,8 +16,6 @@ final class SearchWorker {
   let selection: StepSelection?
   /// Nil unless the search skips covered states.
   let coverCheck: CoverCheck?
-  /// Nil until the search has loaded a guard filter.
-  @exclusivity(unchecked) var guardFilter: SourceFilter?
   /// Nil unless the search is distributed.
   @exclusivity(unchecked) var courier: Courier?
 
@@ -49,6 +47,5 @@ final class SearchWorker {
     cycleHints.deinitialize(count: 1).deallocate()
     selection?.deallocate()
     coverCheck?.deallocate()
-    guardFilter?.deallocate()
   }
 }

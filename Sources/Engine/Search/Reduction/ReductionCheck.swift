@@ -2,13 +2,13 @@ import DistCheckKernel
 
 /// Tests the assumptions of a reduced search in a state that the search has stored.
 ///
-/// The reductions were derived from the original system, but they are applied together. In a stored state, dead values
-/// have been removed, identities permuted and fault counters added.
+/// The reductions were derived from the original system, but they are applied together. In a stored state, dead fields
+/// have been reset, identities permuted and fault counters added.
 final class ReductionCheck {
-  /// The system, with actions that do not erase dead values.
+  /// The system, with actions that do not reset dead fields.
   private let system: TransitionSystem
   private let scan: SuccessorScan
-  private let deadValues: DeadValueCheck
+  private let deadFields: DeadFieldCheck
   private let chooser: StepChooser?
 
   private struct Transition {
@@ -19,13 +19,13 @@ final class ReductionCheck {
 
   /// Returns nil unless the system is reduced.
   init?(_ searched: TransitionSystem, _ chooser: StepChooser?) {
-    guard chooser != nil || !searched.reductions.deadValues.isEmpty else { return nil }
+    guard chooser != nil || !searched.reductions.deadFields.isEmpty else { return nil }
     var system = searched
-    system.actions = searched.reductions.actionsWithDeadValues ?? searched.actions
+    system.actions = searched.reductions.actionsWithDeadFields ?? searched.actions
     self.system = system
     self.chooser = chooser
     scan = SuccessorScan(system)
-    deadValues = DeadValueCheck(searched.reductions.deadValues, in: system)
+    deadFields = DeadFieldCheck(searched.reductions.deadFields, in: system)
   }
 
   deinit { scan.deallocate() }
@@ -40,7 +40,7 @@ final class ReductionCheck {
       let all = transitions(from: state)
       for index in 0..<min(maxSteps, all.count) where reason == nil {
         let first = all[(seed + index) % all.count]
-        reason = deadValues.flaw(in: first.target) ?? flawOfRelation(first, among: all, from: state)
+        reason = deadFields.flaw(in: first.target) ?? flawOfRelation(first, among: all, from: state)
       }
     }
     return reason.map(Flaw.wrongReduction)

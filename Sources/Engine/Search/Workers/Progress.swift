@@ -17,7 +17,6 @@ public struct Progress {
   public var statesOfRanks: [Int] = []
   /// The number of cores, while the search uses network sets. Its depth is then 0 unless it goes level by level.
   package var coreCount: Int?
-  package var needsNoGuardFilter: Bool = false
   /// Whether the search runs the specification's code so rarely that optimising that code would gain little.
   package var hardlyRunsCode: Bool = false
 

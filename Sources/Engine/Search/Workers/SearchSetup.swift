@@ -10,8 +10,6 @@ struct SearchSetup {
   let workerCount: Int
   /// The actions of `system` before a view or another abstraction has changed their successors.
   let writtenActions: [ActionTable]
-  /// Computes the fingerprint of the system that the guard filter must match.
-  let guardFilterBehaviour: () -> UInt64
   /// Whether further checks run after the search. If so, even a complete search has to leave a checkpoint.
   let isFollowedByChecks: Bool
   let onProgress: ((Progress) -> Void)?

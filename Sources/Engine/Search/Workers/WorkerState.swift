@@ -21,11 +21,8 @@ struct WorkerState {
   let weights: UnsafeMutablePointer<Int>
   var generatedStates = 0
   var statesOutsideConstraint = 0
-  /// The number of successors outside the constraint that the guard filter or the transition cache counted without
-  /// generating them.
+  /// The number of successors outside the constraint that the transition cache counted without generating them.
   var skippedStates = 0
-  /// This worker's statistics. The result sums them over all workers and ranks. Checkpoints do not save them.
-  var statistics: SearchStatistics = SearchStatistics()
   /// The number of states that this worker has inserted, and the number whose successors it has generated.
   var storedStates = 0
   var exploredStates = 0

@@ -108,7 +108,6 @@ final class EventChannel: Sendable {
       property: progress.property, activity: progress.activity?.message)
     event.statesOfRanks = progress.statesOfRanks
     event.coreCount = progress.coreCount
-    event.needsNoGuardFilter = progress.needsNoGuardFilter
     event.hardlyRunsCode = progress.hardlyRunsCode
     event.suggestions = suggestions?.json
     event.warning = warning
@@ -121,7 +120,6 @@ final class EventChannel: Sendable {
       distinctStates: result.distinctStates, generatedStates: result.generatedStates, depth: result.depth, queued: 0,
       seconds: result.elapsed / .seconds(1), memory: result.peakMemory, property: nil,
       activity: "testing other iteration orders")
-    event.needsNoGuardFilter = true
     event.isNearlyDone = true
     send(.searched(event))
   }

@@ -48,8 +48,7 @@ struct Program {
     case .compare(let subject, let request): try CompareTask(target: findWithFlatCode(subject), request: request).run()
     case .outcomes(let subject, let goals, let maxStates, let timeout):
       try OutcomesTask(target: find(subject), goals: goals, maxStates: maxStates, timeoutMilliseconds: timeout).run()
-    case .sieve(let subject, let code, let path):
-      try ReductionTask(target: find(subject), code: code).writeGuardFilter(to: path)
+    case .sieve: break
     case .analyze(let subject, let code, let path):
       _ = try ReductionTask(target: find(subject), code: code).analyze(keepingIn: path)
     }

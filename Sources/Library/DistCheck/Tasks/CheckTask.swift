@@ -140,9 +140,6 @@ struct CheckTask: ModelTask {
     var checker = Checker(system, bounds: bounds, options: options)
     checker.wantedWitnesses = Set(request.witnesses)
     checker.onProgress = channel.show
-    checker.behaviourOfGuardFilter = {
-      (plain.faultLimits == nil ? plain : try? target.duringSearch.unlimited.system())?.behaviour ?? 0
-    }
     checker.leavesCheckpoint = !system.quantities.isEmpty && options.checksLiveness
     checker.world = options.anyMessages ? nil : world
     checker.seeksFewestFaults = request.fewestFaults != nil

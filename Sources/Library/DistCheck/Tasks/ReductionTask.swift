@@ -5,22 +5,12 @@ import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReductions
 
-/// Analyses the code of a model for a reduced search, or for the guard filter (`--sieve`).
+/// Analyses the code of a model for a reduced search.
 struct ReductionTask: ModelTask {
   let target: Target
   /// The file with the LLVM IR.
   let code: String
   var timeoutMilliseconds: Int?
-
-  func writeGuardFilter(to path: String) throws(Event.Failure) {
-    let system = try target.unlimited.system()
-    guard let program = programCode(at: code) else {
-      throw .internalError("the compiled specification cannot read its own executable")
-    }
-    do { try GuardFilterBuilder.guardFilter(of: system, program).write(to: path, behaviour: system.behaviour) } catch {
-      throw .internalError("\(error)")
-    }
-  }
 
   /// The system with the results of the analysis, and notes on the parts that the analysis gave up on. The search plan
   /// decides which results are used.
@@ -39,7 +29,7 @@ struct ReductionTask: ModelTask {
       result.reductions.relation =
         system.faultLimits == nil ? analysis.relation : analysis.relation.sharingBudget(of: system)
     }
-    if analysis.summary.leavesOutValues || !onlyIfWorthwhile { result.reductions.deadValues = analysis.deadValues }
+    if analysis.summary.leavesOutValues || !onlyIfWorthwhile { result.reductions.deadFields = analysis.deadFields }
     return (result, analysis.summary.shortfalls)
   }
 
@@ -49,9 +39,9 @@ struct ReductionTask: ModelTask {
     let reduction = try reduction(of: system)
     let trial = ReductionTrial(system)
     let summary = ReductionSummary(
-      leavesOutSteps: trial.pays(reduction.relation), leavesOutValues: trial.pays(reduction.deadValues),
+      leavesOutSteps: trial.pays(reduction.relation), leavesOutValues: trial.pays(reduction.deadFields),
       shortfalls: reduction.shortfalls, isFinal: reduction.hasSolver)
-    let stored = StoredReduction(summary: summary, relation: reduction.relation, deadValues: reduction.deadValues)
+    let stored = StoredReduction(summary: summary, relation: reduction.relation, deadFields: reduction.deadFields)
     // The search goes on even if the cache cannot be written.
     if let path, !ce_interrupted() { try? stored.write(to: path, for: target.unlimited.system()) }
     return stored

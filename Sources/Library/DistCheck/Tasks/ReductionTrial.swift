@@ -23,19 +23,19 @@ struct ReductionTrial {
   }
 
   /// Whether partial-order reduction saves at least a tenth of the states. A smaller gain is not worthwhile, because
-  /// choosing steps takes time and rules out the guard filter.
+  /// choosing steps takes time.
   func pays(_ relation: StepRelation) -> Bool {
     var reduced = system
     reduced.reductions.relation = relation
     return lacksRoom || search(reduced).distinctStates * 10 <= states * 9
   }
 
-  /// Whether clearing dead values saves at least 2% of the states. Values tend to become dead late in a run, so a small
+  /// Whether resetting dead fields saves at least 2% of the states. Values tend to become dead late in a run, so a small
   /// gain in the first levels of the search is enough.
-  func pays(_ values: DeadValues) -> Bool {
+  func pays(_ fields: DeadFields) -> Bool {
     var reduced = system
-    reduced.reductions.deadValues = values
-    return !values.isEmpty && (lacksRoom || search(reduced).distinctStates * 50 <= states * 49)
+    reduced.reductions.deadFields = fields
+    return !fields.isEmpty && (lacksRoom || search(reduced).distinctStates * 50 <= states * 49)
   }
 
   private func search(_ system: TransitionSystem) -> CheckResult {

@@ -1,4 +1,5 @@
 import DistCheckKernel
+import DistCheckParticipants
 import DistCheckRuntime
 import DistCheckSymmetry
 
@@ -200,6 +201,7 @@ extension TransitionSystem {
     self.views = views.map(prefixes.applied)
     results = declared.compactMap(\.result)
     presentation.prefixes = prefixes
+    presentation.participants = ParticipantHeuristics()
     lemmas = declared.filter(\.isLemma).map(\.name)
     presentation.remarks = programs.remarks
     if let bridge {

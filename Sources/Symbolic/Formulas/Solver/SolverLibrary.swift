@@ -16,7 +16,7 @@ public enum SolverLibrary {
   package static var problem: String? { loaded.problem }
 
   package static var absence: String {
-    problem ?? "proofs need the Z3 library, which was not found; install the package libz3-4 or libz3-dev"
+    problem ?? "proofs need the Z3 library, which was not found; install it with: \(Platform.installZ3)"
   }
 
   /// After a crash, Z3 answers no more queries in that proof.

@@ -95,13 +95,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       """)
   var anyMessages: Bool = false
 
-  @Option(
-    help: ArgumentHelp(
-      """
-      When to build the guard filter, which tests the guards of many states at once: auto (in the background of a long \
-      search), always (before the search) or never. This affects only the speed.
-      """,
-      valueName: "when", visibility: .hidden))
+  @Option(help: ArgumentHelp("Has no effect. It is accepted so that older scripts work.", valueName: "when", visibility: .hidden))
   var sieve: ShortcutUse?
 
   @Option(
@@ -382,7 +376,6 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     options.dropsLateRequests = !keepLateRequests
     if lossy != nil, let shard = shard.value { options.hashSeed = UInt64(shard.number - 1) }
 
-    options.guardFilterUse = sieve ?? .auto
     options.tables.use = tables ?? .auto
     if let tableRows { options.tables = TableThresholds(rows: tableRows) }
     if let directEvery { options.tables.directInterval = directEvery }

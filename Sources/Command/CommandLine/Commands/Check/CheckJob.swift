@@ -53,7 +53,6 @@ struct CheckJob: Sendable {
   let search: Request.Check
   let deadline: SpecificationProcess.Deadline?
   let solver: QuantitySolver
-  let guardFilterUse: ShortcutUse
   let demandsTables: Bool
   let firstReduction: Attempt.Reduction
   let measuresCoverage: Bool
@@ -86,9 +85,6 @@ struct CheckJob: Sendable {
     deadline = command.timeout.limit?.deadline
     writesJSON = command.json.isSet
     solver = command.quantities.solver(isChosen: !modelNames.isEmpty || !constants.isEmpty || writesJSON)
-    // There is no point in building a guard filter that the other options rule out.
-    let allowsGuardFilter: Bool = SearchPlan(RequestedFeatures(search.options)).isOn(.guardFilter)
-    guardFilterUse = allowsGuardFilter ? search.options.guardFilterUse : .never
     demandsTables = command.tables == .always || command.tableRows != nil
     firstReduction = !command.reduce ? .none : command.analyzeFirst ? .analyzedFirst : .mergedCalls
     measuresCoverage = command.coverage.isSet
@@ -97,11 +93,11 @@ struct CheckJob: Sendable {
     schedulers = command.quantities.scheduler
 
     let readsCode: String? = settings[.reduce, .coverage, .whyNot, .explainGuards]
-    let shortcut: String? = demandsTables ? "--tables always" : settings[.sieve, if: command.sieve == .always]
+    let shortcut: String? = demandsTables ? "--tables always" : nil
     optimization = try command.compilation.optimization.value
     optionNeedingOptimization = readsCode ?? settings[.selfCheck] ?? shortcut
     optionAgainstFlatBuild = command.rewrite.option ?? settings[.reduce]
-    needsSpecializedCode = readsCode != nil || guardFilterUse == .always || demandsTables || command.anyMessages
+    needsSpecializedCode = readsCode != nil || demandsTables || command.anyMessages
     if command.selfCheck {
       comparison = .allStates
     } else {

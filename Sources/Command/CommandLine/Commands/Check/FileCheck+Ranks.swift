@@ -72,7 +72,7 @@ extension FileCheck {
 
         let search = ModelSearch(job: job, compiled: compiled, process: .foreground, resumedFolder: folder)
         searches.append(search)
-        let request = try await search.withGuardFilter(search.request(), job.guardFilterUse)
+        let request = try await search.request()
         requests.append(Request.Search(subject: compiled.subject, check: request))
       }
     }

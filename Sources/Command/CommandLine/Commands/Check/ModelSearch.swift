@@ -63,25 +63,9 @@ struct ModelSearch: Sendable {
     return Attempt.Outcome(report, unless: reason)
   }
 
-  private func guardFilterAnalysis(_ use: ShortcutUse) -> GuardFilterAnalysis? {
-    use == .never || compiled.runner.kind != .optimized ? nil : GuardFilterAnalysis(of: compiled)
-  }
-
-  /// Adds the path of the guard filter to the request. With `--sieve always`, it builds the filter first.
-  func withGuardFilter(_ request: Request.Check, _ use: ShortcutUse) async throws -> Request.Check {
-    guard let analysis = guardFilterAnalysis(use) else { return request }
-    if use == .always { try await analysis.writeUnlessCached() }
-    var request = request
-    request.options.guardFilterFile = analysis.path
-    if use == .always { request.options.searchThresholds.minFilteredLevel = 1 }
-    return request
-  }
-
   /// Takes part in a distributed search as one of the ranks that have no report.
   func follow(as rank: RankProcess) async throws {
-    _ = try await besideGuardFilter(Request.Check(), job.guardFilterUse) { _, analysis in
-      try await nextReport(of: rank, analysis)
-    }
+    _ = try await nextReport(of: rank)
   }
 
   /// - Throws: `Attempt.Reason` if the search ends without a report, and should start again.
@@ -90,12 +74,12 @@ struct ModelSearch: Sendable {
     let analysis = ReductionAnalysis(of: compiled)
     switch reduction {
     case .none:
-      return try await report(on: request, job.guardFilterUse)
+      return try await report(on: request)
 
     case .mergedCalls:
       request.options.mergesCalls = true
       request.options.coversStates = true
-      return try await report(on: request, .never)
+      return try await report(on: request)
 
     case .whileAnalyzing:
       request.reductionFile = analysis.path
@@ -104,57 +88,40 @@ struct ModelSearch: Sendable {
         usesSymmetry: request.usesSymmetry || compiled.model.isSymmetric,
         timeout: request.timeoutMilliseconds.map { .milliseconds($0) }
       ) { [request] in
-        try await report(on: request, job.guardFilterUse)
+        try await report(on: request)
       }
 
-    case .analyzed(let leavesOutSteps, let time):
+    case .analyzed(let time):
       request.reductionFile = analysis.path
       request.reducesOnlyForGain = true
       request.reductionCode = try await compiled.code()
       request.timeoutMilliseconds = request.timeoutMilliseconds.map { max(1, $0 - Int(time / .milliseconds(1))) }
-      return try await report(on: request, leavesOutSteps ? .never : job.guardFilterUse)
+      return try await report(on: request)
 
     case .analyzedFirst:
       request.reductionFile = analysis.path
       request.reducesOnlyForGain = false
       request.reductionCode = try await compiled.code()
-      return try await report(on: request, .never)
+      return try await report(on: request)
     }
   }
 
-  private func report(on request: Request.Check, _ use: ShortcutUse) async throws -> Report {
-    let report = try await besideGuardFilter(request, use) { request, analysis in
+  private func report(on request: Request.Check) async throws -> Report {
+    let report: Report? =
       switch process {
       case .foreground:
-        return try await job.solver.report(on: request) { request in
-          try await compiled.ask(
-            .check(compiled.subject, request), deadline: job.deadline, progress: progress(analysis)
-          )
-          .report
+        try await job.solver.report(on: request) { request in
+          try await compiled.ask(.check(compiled.subject, request), deadline: job.deadline, progress: progress()).report
         }
-      case .trial(let trial):
-        return try await job.solver.report(on: request) { try await trial.report(on: $0, of: compiled) }
-      case .rank(let rank):
-        return try await nextReport(of: rank, analysis)
+      case .trial(let trial): try await job.solver.report(on: request) { try await trial.report(on: $0, of: compiled) }
+      case .rank(let rank): try await nextReport(of: rank)
       }
-    }
     guard let report else { throw CommandError.noReport }
     return report
   }
 
-  private func nextReport(of rank: RankProcess, _ analysis: GuardFilterAnalysis?) async throws -> Report? {
-    // A distributed search never uses the transition cache, so start building the guard filter.
-    analysis?.postpone(false)
-    return try await rank.nextReport(progress: progress(analysis)).map(job.solver.withoutQuantities)
-  }
-
-  private func besideGuardFilter(
-    _ given: Request.Check, _ use: ShortcutUse,
-    _ search: (Request.Check, GuardFilterAnalysis?) async throws -> Report?
-  ) async throws -> Report? {
-    let request = try await withGuardFilter(given, use)
-    guard let analysis = guardFilterAnalysis(use) else { return try await search(request, nil) }
-    return try await analysis.during(threads: request.options.threads) { try await search(request, analysis) }
+  private func nextReport(of rank: RankProcess) async throws -> Report? {
+    try await rank.nextReport(progress: progress()).map(job.solver.withoutQuantities)
   }
 
   /// Describes how evenly the states are spread, for example `, 8 ranks with 12.4 to 12.6 % each`.
@@ -180,11 +147,10 @@ struct ModelSearch: Sendable {
     Terminal.passOn(lines.map { "  \($0)\n" }.joined())
   }
 
-  private func progress(_ analysis: GuardFilterAnalysis?) -> (Event) -> String {
+  private func progress() -> (Event) -> String {
     let rate = Rate()
     return { event in
       guard case .searched(let progress) = event else { return "" }
-      analysis?.postpone(progress.needsNoGuardFilter)
       if let warning = progress.warning { Self.warnOnce(warning, about: compiled.title) }
       if let json = progress.suggestions, let reductions = [Suggestion](json: json) { suggest(reductions) }
       let perSecond: Int = rate.note(progress.distinctStates, at: progress.seconds)

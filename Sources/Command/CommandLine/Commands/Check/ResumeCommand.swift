@@ -27,7 +27,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     help: ArgumentHelp("When to use the transition cache. (default: auto)", valueName: "when", visibility: .hidden))
   var tables: ShortcutUse?
 
-  @Option(help: ArgumentHelp("When to build the guard filter. (default: auto)", valueName: "when", visibility: .hidden))
+  @Option(help: ArgumentHelp("Has no effect. It is accepted so that older scripts work.", valueName: "when", visibility: .hidden))
   var sieve: ShortcutUse?
 
   @Flag(
@@ -70,7 +70,6 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     check.exports = exports
     check.noSelfCheck = noSelfCheck
     check.tables = tables
-    check.sieve = sieve
     try check.validate()
     if checkpoint.isOfFirstFormat {
       Terminal.complain(

@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// Finds the participants of a specification whose types do not declare them.
 ///
 /// `StepSurvey` collects steps, `NodeFamilies` finds the values that stand for nodes, and `RoleAssignment` decides who

@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// Decides which participant takes the steps of each group.
 ///
 /// Every group starts with a role of its own. The rules in `init` then name roles and join them, from the most reliable

@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// The steps of one action that receive one kind of message, or none. One kind of participant takes all of them.
 struct StepGroup {
   typealias Source = NodeMention.Source

@@ -19,12 +19,9 @@ struct SystemCircuit {
   private(set) var steps: [Step] = []
   /// The values of all properties, the state constraint and `mayStop` in a state, and whether each of them fails.
   private(set) var observations: [Literal] = []
-  /// For each network, the value of `NetworkFormulas.isIdle`.
-  private(set) var idleMessages: [Literal] = []
   /// The inputs of each variable, keyed by its number.
   private(set) var inputs: [Int: [Int32]] = [:]
-  /// Maps the inputs that a search can read from a state to their bit positions. The bits of a message come after those
-  /// of the state.
+  /// Maps the inputs that a search can read from a state to their bit positions.
   private(set) var places: [Int32: Int] = [:]
   /// For each input, whether its variable is in range.
   private var isInRange: [Int32: Literal] = [:]
@@ -34,7 +31,7 @@ struct SystemCircuit {
   static let maxTests = 5_000
 
   /// `translation` must be complete.
-  init(_ translation: TranslatedSystem, _ networks: [NetworkFormulas], isStopped: () -> Bool) throws(Untranslatable) {
+  init(_ translation: TranslatedSystem, isStopped: () -> Bool) throws(Untranslatable) {
     let formulas = translation.formulas
     let terms = translation.terms
     let system = translation.system
@@ -48,12 +45,12 @@ struct SystemCircuit {
       }
     }
 
-    let variables = networks.flatMap(\.variables) + formulas.state.variables + other.variables
+    let variables = formulas.state.variables + other.variables
     circuit = Circuit(inputCount: variables.reduce(0) { $0 + Self.bits(of: $1, terms).count })
     var blaster = BitBlaster(terms, circuit)
-    define(variables, formulas, networks, &blaster)
+    define(variables, formulas, &blaster)
 
-    let masks = StateWires.masks(system.layout)
+    let masks = Packing.significantBits(system.layout).withUnsafeBytes { Array($0.prefix(system.layout.size)) }
     func byte(_ term: Term, at offset: Int) throws(Untranslatable) -> BitBlaster.Bits {
       try blaster.bits(of: term, maxGates: Self.maxGates).enumerated().map {
         masks[offset] >> $0 & 1 == 1 ? $1 : .off
@@ -65,7 +62,6 @@ struct SystemCircuit {
 
     for (offset, term) in formulas.state.bytes.enumerated() { source.append(try byte(term, at: offset)) }
     observations = try observed.map(literal)
-    idleMessages = try networks.map(\.isIdle).map(literal)
 
     for instance in translation.instances {
       let step = instance.step
@@ -113,9 +109,9 @@ struct SystemCircuit {
     return images.sorted() == [0, 1] ? (variable, images[0] == 1) : nil
   }
 
-  /// Numbers the inputs. Messages and other enum values come first, because they decide what else is read.
+  /// Numbers the inputs. Enum values come first, because they decide what else is read.
   private mutating func define(
-    _ variables: [Int], _ formulas: SystemFormulas, _ networks: [NetworkFormulas], _ blaster: inout BitBlaster
+    _ variables: [Int], _ formulas: SystemFormulas, _ blaster: inout BitBlaster
   ) {
     let terms = formulas.terms
     var offsets = [Int: [Int: Int]]()
@@ -134,9 +130,6 @@ struct SystemCircuit {
     }
 
     let order = variables.filter { offsets[$0] == nil } + variables.filter { offsets[$0] != nil }
-    for (byte, variable) in networks.flatMap({ $0.variables.enumerated() }) {
-      offsets[variable] = [0: formulas.state.bytes.count + byte]
-    }
 
     var next: Int32 = 0
     for variable in order {

@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// A value in a step that may stand for a node, with the place where it occurs.
 struct NodeMention {
   /// A place that holds the same sort of value in every step.

@@ -1,8 +1,8 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// Tests dead values on reachable states: whether they occur, and whether the compiled code agrees that they are dead.
-struct DeadValueTrial {
+/// Tests dead fields on reachable states: whether they occur, and whether the compiled code agrees that they are dead.
+struct DeadFieldTrial {
   private let system: TransitionSystem
   private let code: NativeCode
   private var sample: [[UInt64]] = []
@@ -26,20 +26,17 @@ struct DeadValueTrial {
   private static let statesPerLevel = 300
   private static let maxStates = 20_000
 
-  /// Keeps only the dead values that occur in the sampled states. Checking for the others would slow the search without
+  /// Keeps only the fields that are reset in some sampled state. Checking the others would slow the search without
   /// reducing it.
-  func occurring(_ values: DeadValues) -> DeadValues {
-    func changes(_ values: DeadValues) -> Bool { values.images(of: sample, in: system) != sample }
-    return DeadValues(
-      fields: values.fields.filter { changes(DeadValues(fields: [$0])) },
-      messages: values.messages.filter { changes(DeadValues(messages: [$0])) })
+  func occurring(_ fields: [DeadField]) -> DeadFields {
+    DeadFields(fields.filter { DeadFields([$0]).images(of: sample) != sample })
   }
 
-  /// Checks that resetting dead values does not change how any sampled state behaves. Returns a description of the
-  /// first difference, or nil.
-  func flaw(of values: DeadValues) -> String? {
-    let check = DeadValueCheck(values, in: system)
-    let changed = zip(sample, values.images(of: sample, in: system)).filter { $0 != $1 }.map(\.0)
+  /// Checks that resetting the fields does not change how any sampled state behaves. Returns a description of the first
+  /// difference, or nil.
+  func flaw(of fields: DeadFields) -> String? {
+    let check = DeadFieldCheck(fields, in: system)
+    let changed = zip(sample, fields.images(of: sample)).filter { $0 != $1 }.map(\.0)
     return stride(from: 0, to: changed.count, by: 1 + changed.count / 200).lazy.compactMap {
       check.flaw(in: changed[$0])
     }.first

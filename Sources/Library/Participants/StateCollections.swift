@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// The collections in a state that could hold messages, as far as their types and names reveal it.
 ///
 /// A *field* is a path without indices, such as `nodes.inbox`.

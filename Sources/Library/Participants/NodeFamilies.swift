@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// Finds the groups of nodes that differ only in a number or a name, such as the replicas.
 ///
 /// The type `Int` does not say whether a value is a node or a term. So two slots are taken to hold the same sort of

@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// A message in a network, or in a collection that may serve as one.
 struct SeenMessage {
   var value: Value

@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// What one step did: the messages that it sent and took, and the other parts of the state that it changed.
 struct SeenStep {
   /// A change to the state, with the first index on the way to it.

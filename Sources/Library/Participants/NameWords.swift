@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// The words of a name in a specification, in lower case. `RMPrepare` and `rm prepare` have the same words.
 ///
 /// The lists in this file only recognise words. A diagram never shows a word that the specification does not contain.

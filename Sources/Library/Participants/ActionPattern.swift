@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// The name of an action without the numbers that a loop has put into it. For the actions "Repair from 0" and "Repair
 /// from 1", those numbers have the same meaning as a parameter.
 struct ActionPattern {

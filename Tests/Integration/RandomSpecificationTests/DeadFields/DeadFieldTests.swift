@@ -2,19 +2,19 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A search that drops dead fields and dead messages must agree with an unreduced search on random protocols, and each
+/// A search that resets dead fields must agree with an unreduced search on random protocols, and each
 /// of its counterexamples must replay.
 ///
 /// `DISTCHECK_RANDOM_SEED` sets the first seed, and `DISTCHECK_RANDOM_COUNT` sets the number of protocols. Every tenth
 /// seed generates a `Conversation`, and the others generate a `Workshop`.
-@Suite(.timed) struct DeadValueTests {
+@Suite(.timed) struct DeadFieldTests {
   private static func variable(_ name: String) -> Int? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
   }
 
   /// These seeds detect the bugs that `Tests/Scripts/Mutation/seed-faults` injects. `first-tests.toml` in the same
   /// folder says which seed detects which bug.
-  private static let tellingSeeds = [1, 3, 5, 14, 22, 34, 39]
+  private static let tellingSeeds = [1, 3, 5, 14, 22, 34]
 
   @Test func aReducedSearchAgreesWithThePlainOne() async throws {
     let chosen = Self.variable("SEED").map { Array($0..<$0 + (Self.variable("COUNT") ?? 1)) }
@@ -24,8 +24,8 @@ import Testing
     async let one = Self.compare(seeds)
     async let other = Self.compare(seeds)
     let counts = Dictionary(try await (one + other).map { ($0, 1) }, uniquingKeysWith: +)
-    print("dead values: \(count) seeds; \(counts.map { "\($1) \($0)" }.sorted().joined(separator: ", "))")
-    let events = ["dead-fields", "dead-messages", "holds", "replayed", "fewer states"]
+    print("dead fields: \(count) seeds; \(counts.map { "\($1) \($0)" }.sorted().joined(separator: ", "))")
+    let events = ["dead-fields", "holds", "replayed", "fewer states"]
     let required: [String] = chosen != nil && count < 20 ? [] : events
     #expect(required.allSatisfy { counts[$0] != nil }, "\(counts)")
   }
