@@ -261,7 +261,7 @@ package final class GenericSystem {
         )
       }
       // The list of assumptions can depend on the sizes, so an assumption applies only at the sizes that declare it.
-      let (holds, failure) = try machine.pure { try machine.call(assumption["holds"]!).term }
+      let (holds, failure) = try machine.pure { try machine.call(assumption.argument("holds")).term }
       machine.fail(if: .no, possibly: element.condition & failure.possible)
       if holds != .yes { assumptions.append(assumption.title) }
       assumed = assumed & (!element.condition | holds)
@@ -313,7 +313,7 @@ package final class GenericSystem {
   private func claim(_ property: LibraryCall, _ element: Element, _ name: String, _ kind: Claim.Kind) throws -> Claim {
     let machine = property.machine
     machine.place = property.place
-    guard element.unknowns.isEmpty, let holds = property["holds"] else {
+    guard element.unknowns.isEmpty, let holds = try property.optionalArgument("holds") else {
       throw Refusal(
         "properties that are declared in a loop are not supported; "
           + "replace the loop with a single declaration that uses allSatisfy"
@@ -348,7 +348,7 @@ package final class GenericSystem {
       // A property that is declared only at other sizes is proved too.
       let isWanted =
         checked[property.title] != .null || !element.unknowns.isEmpty || !Structure(start).holds(element.condition)
-      guard isWanted, property.isClaim, property["holds"] != nil else {
+      guard isWanted, property.isClaim, try property.optionalArgument("holds") != nil else {
         leftOut.append(name)
         continue
       }

@@ -4,6 +4,29 @@ extension LibraryCall {
     .table(try Table(element) { .scalar(try test($0)) })
   }
 
+  /// The sequence of all values of a finite type.
+  func allValues(of type: SwiftType) throws -> Symbolic {
+    let shape = try machine.types.finite(type)
+    if case .map = shape { return .allMaps(shape) }
+    return try Self.set(shape) { _ in .yes }
+  }
+
+  /// The collection that results from adding the elements of an array literal to an empty collection.
+  ///
+  /// - Parameter add: The translation of a mutating method. It takes the collection's address, and an element.
+  func literal(_ elements: Symbolic, addedTo empty: Symbolic, with add: (Symbolic, Symbolic) throws -> Symbolic) throws
+    -> Symbolic
+  {
+    let collection = machine.allocate(empty)
+    defer { machine.release(collection) }
+
+    for element in try listed(elements) {
+      guard element.condition == .yes else { throw refusal }
+      _ = try add(collection, element.value)
+    }
+    return try machine.load(collection)
+  }
+
   /// The elements of an array whose length is bounded.
   func listed(_ array: Symbolic) throws -> [Element] {
     if try array.elements.allSatisfy(\.unknowns.isEmpty) { try array.elements } else { throw refusal }
@@ -41,27 +64,29 @@ extension LibraryCall {
     }
   }
 
-  /// Runs a loop over the sequence in the last argument.
-  func forEach(_ body: @escaping (Symbolic) throws -> Void) throws {
+  /// Runs a loop over a sequence.
+  func forEach(in elements: Symbolic, _ body: @escaping (Symbolic) throws -> Void) throws {
     let loop = Loop(machine) { element in
       try body(element)
       machine.place = place
       return (Frame.Edge(memory: machine.memory), [])
     }
-    _ = try loop.run(over: sequence(arguments.last!))
+    _ = try loop.run(over: sequence(elements))
   }
 
-  /// The results of the closure in the first argument for the elements of the sequence in the second argument.
+  /// The results of a closure for the elements of a sequence.
   ///
   /// - Parameter dropsNil: Whether the closure returns an optional, as it does for `compactMap`.
-  func image(dropsNil: Bool) throws -> Symbolic {
-    let source = try members(self[1])
-    let shape = try machine.types.shape(of: types[1])
+  func image(of sequence: Symbolic, under transform: Symbolic, dropsNil: Bool) throws -> Symbolic {
+    let source = try members(sequence)
+    // The generic arguments are the type of the sequence, and then the type of the results.
+    let resultType = types[1]
+    let shape = try machine.types.shape(of: resultType)
     guard (try? shape.generic()) != nil else {
-      throw Refusal("mapping to \(types[1].name) is not supported; map to a Bounded or an ID, or write a for loop")
+      throw Refusal("mapping to \(resultType.name) is not supported; map to a Bounded or an ID, or write a for loop")
     }
     let results = try tabulate(source.key) { element in
-      try machine.branch(if: source.contains(element), else: .undefined) { try machine.call(self[0], [element]) }
+      try machine.branch(if: source.contains(element), else: .undefined) { try machine.call(transform, [element]) }
     }
     let image = try Self.set(shape) { wanted in
       try source.key.some { element in
@@ -88,27 +113,39 @@ extension LibraryCall {
     return table
   }
 
-  /// The elements of a set for which the closure in the first argument returns `wanted`. For a map or a log, the
-  /// closure tests the values, and the result has their keys.
-  func select(_ collection: Symbolic, _ wanted: Bool = true, stops: Bool = false) throws -> Table {
+  /// The elements of a set for which a predicate returns `wanted`. For a map or a log, the predicate tests the values,
+  /// and the result has their keys.
+  func select(from collection: Symbolic, where predicate: Symbolic, is wanted: Bool = true, stops: Bool = false) throws
+    -> Table
+  {
     let log = callee.name.hasPrefix("Swift.") && libraryName() == "Log" ? try SymbolicLog(collection) : nil
     let table = try log?.indices ?? members(collection)
     let isMap = baseName.hasPrefix("Map.")
     return try tabulate(table.key, stops: stops) { key in
       try machine.branch(if: isMap ? .yes : table.contains(key), else: .scalar(.no)) {
-        .scalar(try machine.call(self[0], [isMap ? table[key] : log?.entries[key] ?? key]).term.equals(.truth(wanted)))
+        let tested = try isMap ? table[key] : log?.entries[key] ?? key
+        return .scalar(try machine.call(predicate, [tested]).term.equals(.truth(wanted)))
       }
     }
   }
 
-  func finds(_ wanted: Bool, in collection: Symbolic) throws -> Term {
+  func contains(in collection: Symbolic, where predicate: Symbolic) throws -> Term {
+    try finds(in: collection, where: predicate, is: true)
+  }
+
+  func allSatisfy(in collection: Symbolic, _ predicate: Symbolic) throws -> Term {
+    try !finds(in: collection, where: predicate, is: false)
+  }
+
+  /// Whether a predicate returns `wanted` for some element. The search stops at the first such element.
+  private func finds(in collection: Symbolic, where predicate: Symbolic, is wanted: Bool) throws -> Term {
     guard case .array = collection else {
-      let found = try select(collection, wanted, stops: true)
+      let found = try select(from: collection, where: predicate, is: wanted, stops: true)
       return .exists(found.variables, try found.body.term)
     }
     return try listed(collection).reduce(.no) { found, element in
       try machine.branch(if: !found & element.condition, else: .scalar(found)) {
-        .scalar(try machine.call(self[0], [element.value]).term.equals(.truth(wanted)))
+        .scalar(try machine.call(predicate, [element.value]).term.equals(.truth(wanted)))
       }.term
     }
   }

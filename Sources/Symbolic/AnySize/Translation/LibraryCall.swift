@@ -1,13 +1,15 @@
-/// A call of a function that the specification does not define. `self` is its last argument.
+/// A call of a function that the specification does not define.
 struct LibraryCall {
   unowned let machine: Machine
   let callee: Callee
+  /// The generic arguments: first those of the enclosing type, and then those of the function.
   let types: [SwiftType]
+  /// The arguments as SIL passes them. `LibraryCall+Arguments.swift` says which is which.
   let arguments: [Symbolic]
   let place: Place?
 
-  subscript(index: Int) -> Symbolic { arguments[index] }
-  subscript(label: String) -> Symbolic? { callee.labels.firstIndex(of: label).map { arguments[$0] } }
+  /// The `Self` type of a function that belongs to a protocol.
+  var selfType: SwiftType { types[0] }
   /// The name without the module and the labels: `Subset.insert`.
   var baseName: Substring { callee.name[...].after(".").before("(") }
   var title: String { arguments.first?.text ?? Symbolic.unknownText }
@@ -74,19 +76,15 @@ struct LibraryCall {
     return Refusal("\(callee.name[...].cut(at: ".")?.after ?? callee.symbol) is not supported: \(advice)")
   }
 
-  /// Changes an `inout` argument, which is `self` by default.
-  func update(_ index: Int? = nil, _ change: (Symbolic) throws -> Symbolic) throws -> Symbolic {
-    let address = arguments[index ?? arguments.count - 1]
+  /// Changes an `inout` operand, and returns the empty result of a mutating function.
+  func update(_ address: Symbolic, _ change: (Symbolic) throws -> Symbolic) throws -> Symbolic {
     try machine.store(change(machine.load(address)), at: address)
     return .nothing
   }
 
-  func updateNetwork(_ change: (inout SymbolicNetwork) throws -> Void) throws -> Symbolic {
-    try update {
-      var network = try SymbolicNetwork($0)
-      try change(&network)
-      return network.value
-    }
+  /// Refuses a type whose `==` the formulas do not model.
+  func areEqual(_ left: Symbolic, _ right: Symbolic, as type: SwiftType) throws -> Term {
+    try machine.types.equatable(type).equal(left, right)
   }
 
   // MARK: Numbers
@@ -134,8 +132,7 @@ struct LibraryCall {
       .arithmetic(.divide, number, divisor), else: zero - .arithmetic(.divide, zero - number, divisor))
   }
 
-  func neighbour(_ direction: Term.Operator) throws -> Term {
-    let own = try self[0].term
+  func neighbour(_ direction: Term.Operator, of own: Term) throws -> Term {
     machine.hasRing = true
     guard let (lower, upper) = try ownSort.bounds else { return .make(direction, [own], own.sort) }
     return direction == .next

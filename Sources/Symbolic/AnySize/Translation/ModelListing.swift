@@ -73,10 +73,12 @@ final class ModelListing {
   /// results and `inout` arguments opaque.
   func result(of call: LibraryCall) throws -> Symbolic {
     if call.baseName == "Model.init", call.types.first?.name == type.name {
-      if call.title == name { named.append(call[1]) }
+      // The specification follows the title. Its label differs between the overloads.
+      guard let specification = call.arguments.dropFirst().first else { throw call.refusal }
+      if call.title == name { named.append(specification) }
       let pieces = call.title.split(separator: Symbolic.unknownText, omittingEmptySubsequences: false)
       if pieces.count > 1, name.hasPrefix(pieces[0]), name.hasSuffix(pieces[pieces.count - 1]) {
-        similar.append(call[1])
+        similar.append(specification)
       }
     }
     // Treat ranges as unknown sequences. A loop over an unknown sequence may do anything, whereas a loop over a long

@@ -1,110 +1,110 @@
-// The translations of `Log` operations, and of the integer ranges that code uses to iterate over logs.
+// The translations of `Log` operations. An operation is missing if it renumbers the entries.
 extension Primitives {
   mutating func addLogs() {
-    add("Log.init()") { try SymbolicLog(emptyOf: $0.machine.types.shape(of: $0.logType)).value }
-    term("Log.count Log.lastIndex") { try $0.log.count }
-    term("Log.capacity") { try $0.machine.types.number($0.types[0]) }
-    term("Log.isEmpty") { try $0.log.count.isAtMost(.number(0)) }
-    term("Log.isFull") { try $0.log.capacity.isAtMost($0.log.count) }
-    term("Log.contains(index:)") { try $0.log.has($0[0].term) }
-    add("Log.last") { try .optional($0.log[$0.log.count], if: $0.log.has($0.log.count)) }
-    add("Log.indices") { try .range(.number(1), $0.log.count + .number(1), limit: $0.log.capacity + .number(1)) }
-    add("Log.makeIterator()") { .entries(try $0.log) }
-
-    add("Log.subscript") { call in
-      call.machine.fail(if: try !call.log.has(call[0].term))
-      return try call.log[call[0].term]
-    }
-    add("Log.subscript.setter") { call in
-      try call.updateLog { log in
-        call.machine.fail(if: try !log.has(call[1].term))
-        log.entries = try log.entries.setting(call[1], to: call[0])
-      }
+    add(.static, "Log.init()") { call in try call.emptyLog() }
+    add(.static, "Log.init(arrayLiteral:)") { call, entries in
+      try call.literal(entries, addedTo: call.emptyLog()) { log, entry in try call.append(entry, to: log) }
     }
 
-    add("Log.append(_:)") { call in
-      try call.updateLog { log in
-        call.machine.fail(if: log.capacity.isAtMost(log.count))
-        try log.append(call[0])
-      }
-    }
-    add("Log.truncate(after:)") { call in
-      try call.updateLog { $0.count = try .lesser($0.count, .greater(call[0].term, .number(0))) }
-    }
-
-    term("Log.isPrefix(of:) Log.agrees(with:upTo:)") {
-      try $0.log.agrees(
-        with: SymbolicLog($0[0]), upTo: $0["upTo"]?.term ?? $0.log.count, $0.machine.types.equatable($0.types[1]))
-    }
-    term("Log.==") { try $0.machine.types.equatable($0.logType).equal($0[0], $0[1]) }
+    addLogQueries()
+    addLogEntries()
+    addLogChanges()
   }
 
-  mutating func addRanges() {
-    add("Swift.Comparable...< Swift.Comparable....") { call in
-      // The third argument is the type. A one-sided range has only two arguments.
-      guard call.arguments.count == 3 else {
-        throw Refusal("one-sided ranges are not supported; use a comparison instead")
+  private mutating func addLogQueries() {
+    add(.instance, "Log.count Log.lastIndex") { _, log in .scalar(try SymbolicLog(log).count) }
+    add(.instance, "Log.capacity") { call, _ in .scalar(try call.machine.types.number(call.capacityType)) }
+    add(.instance, "Log.isEmpty") { _, log in .scalar(try SymbolicLog(log).count.isAtMost(.number(0))) }
+    add(.instance, "Log.isFull") { _, log in
+      let log = try SymbolicLog(log)
+      return .scalar(log.capacity.isAtMost(log.count))
+    }
+    add(.instance, "Log.contains(index:)") { _, log, index in .scalar(try SymbolicLog(log).has(index.term)) }
+    add(.instance, "Log.indices") { _, log in
+      let log = try SymbolicLog(log)
+      return .range(.number(1), log.count + .number(1), limit: log.capacity + .number(1))
+    }
+
+    add(.instance, "Log.isPrefix(of:)") { call, log, other in
+      let log = try SymbolicLog(log)
+      return .scalar(try log.agrees(with: SymbolicLog(other), upTo: log.count, call.equatableEntry))
+    }
+    add(.instance, "Log.agrees(with:upTo:)") { call, log, other, index in
+      .scalar(try SymbolicLog(log).agrees(with: SymbolicLog(other), upTo: index.term, call.equatableEntry))
+    }
+  }
+
+  private mutating func addLogEntries() {
+    add(.instance, "Log.makeIterator()") { _, log in .entries(try SymbolicLog(log)) }
+    add(.instance, "Log.first") { _, log in try SymbolicLog(log).optionalEntry(at: .number(1)) }
+    add(.instance, "Log.last") { _, log in
+      let log = try SymbolicLog(log)
+      return log.optionalEntry(at: log.count)
+    }
+    add(.instance, "Log.subscript") { call, log, index in
+      let log = try SymbolicLog(log)
+      call.machine.fail(if: try !log.has(index.term))
+      return try log[index.term]
+    }
+    add(.setter, "Log.subscript.setter") { call, log, index, newValue in
+      try call.updateLog(log) { log in
+        call.machine.fail(if: try !log.has(index.term))
+        log.entries = try log.entries.setting(index, to: newValue)
       }
-      try call.requireNumber(call.types[0])
-      call.machine.fail(if: try !call[0].term.isAtMost(call[1].term))
-      return try .range(call[0].term, call[1].term)
     }
-    for name in ["Range", "ClosedRange"] {
-      term("Swift.\(name).contains(_:)") { try SymbolicRange($0[1], name).contains($0[0].term) }
-      term("Swift.\(name).isEmpty") { try SymbolicRange($0[0], name).count.isAtMost(.number(0)) }
+  }
+
+  private mutating func addLogChanges() {
+    add(.instance, "Log.append(_:)") { call, log, entry in try call.append(entry, to: log) }
+    add(.instance, "Log.truncate(after:)") { call, log, index in try call.truncate(log, after: index) }
+    add(.instance, "Log.removeAll()") { call, log in try call.truncate(log, after: .scalar(.number(0))) }
+    add(.instance, "Log.removeLast(_:)") { call, log, number in try call.removeLast(number.term, from: log) }
+    add(.instance, "Log.removeLast()") { call, log in
+      let old = try SymbolicLog(call.machine.load(log))
+      _ = try call.removeLast(.number(1), from: log)
+      return old[old.count]
     }
-    term("Swift.RangeExpression.~=") { try SymbolicRange($0[0], $0.libraryName()).contains($0[1].term) }
-    term("Swift.Collection.count") { call in
-      guard let range = try? SymbolicRange(call[0], call.libraryName()) else { throw call.refusal }
-      return range.count
+    add(.instance, "Log.popLast()") { call, log in
+      let old = try SymbolicLog(call.machine.load(log))
+      _ = try call.truncate(log, after: .scalar(old.count - .number(1)))
+      return old.optionalEntry(at: old.count)
     }
   }
 }
 
-struct SymbolicRange {
-  private let first: Term
-  private let last: Term
-  /// An upper bound on `last`, whose own range may be known more precisely than that of `last`. For the indices of a
-  /// log, this is the log's capacity.
-  private let limit: Term
-
-  init(_ value: Symbolic, _ type: String) throws {
-    guard type == "Range" || type == "ClosedRange" else { throw Symbolic.unusable }
-    first = try value["lowerBound"].term
-    let excess = Term.number(type == "Range" ? 1 : 0)
-    last = try value["upperBound"].term - excess
-    limit = try value["limit"].term - excess
-  }
-
-  var count: Term { last - first + .number(1) }
-  func contains(_ number: Term) -> Term { first.isAtMost(number) & number.isAtMost(last) }
-
-  /// The range as a subset of a sort that depends only on the sizes.
-  func set() throws -> Symbolic {
-    guard let lower = first.interval?.lower, let upper = limit.interval?.upper,
-      (upper - lower).first(where: { $0.literal?.magnitude ?? 0 > 1 << 40 }) == nil, upper.literal != .max
-    else {
-      throw Refusal(
-        "cannot tell how large this range can be; compute its bounds from Bounded numbers, counts and sizes")
-    }
-    return try LibraryCall.set(.scalar(.range(lower, .greater(lower, upper)))) { contains(try $0.term) }
-  }
+extension SymbolicLog {
+  fileprivate func optionalEntry(at index: Term) -> Symbolic { .optional(self[index], if: has(index)) }
 }
 
-extension Symbolic {
-  /// - Parameter limit: An upper bound on `upper`. Every range has a limit, so that two ranges can be merged.
-  fileprivate static func range(_ lower: Term, _ upper: Term, limit: Term? = nil) -> Symbolic {
-    .record(["lowerBound": .scalar(lower), "upperBound": .scalar(upper), "limit": .scalar(limit ?? upper)])
-  }
-}
-
+// The generic arguments are those of `Log<capacity, Entry>`.
 extension LibraryCall {
-  fileprivate var logType: SwiftType { SwiftType(name: "Log", arguments: types) }
-  fileprivate var log: SymbolicLog { get throws { try SymbolicLog(arguments.last!) } }
+  fileprivate var capacityType: SwiftType { types[0] }
+  fileprivate var equatableEntry: Shape { get throws { try machine.types.equatable(types[1]) } }
 
-  fileprivate func updateLog(_ change: (inout SymbolicLog) throws -> Void) throws -> Symbolic {
-    try update {
-      var log = try SymbolicLog($0)
+  fileprivate func emptyLog() throws -> Symbolic {
+    try SymbolicLog(emptyOf: machine.types.shape(of: SwiftType(name: "Log", arguments: types))).value
+  }
+
+  fileprivate func append(_ entry: Symbolic, to address: Symbolic) throws -> Symbolic {
+    try updateLog(address) { log in
+      machine.fail(if: log.capacity.isAtMost(log.count))
+      try log.append(entry)
+    }
+  }
+
+  fileprivate func truncate(_ address: Symbolic, after index: Symbolic) throws -> Symbolic {
+    try updateLog(address) { log in log.count = try .lesser(log.count, .greater(index.term, .number(0))) }
+  }
+
+  fileprivate func removeLast(_ number: Term, from address: Symbolic) throws -> Symbolic {
+    let count = try SymbolicLog(machine.load(address)).count
+    machine.fail(if: !(Term.number(0).isAtMost(number) & number.isAtMost(count)))
+    return try truncate(address, after: .scalar(count - number))
+  }
+
+  fileprivate func updateLog(_ address: Symbolic, _ change: (inout SymbolicLog) throws -> Void) throws -> Symbolic {
+    try update(address) { value in
+      var log = try SymbolicLog(value)
       try change(&log)
       return log.value
     }

@@ -28,20 +28,23 @@ extension Transition {
 
     let machine = action.machine
     let usual = ["finding", "fairness", "fault", "file", "line", "when", "then", "effect"]
-    let labels = action.callee.labels.dropFirst().filter { !usual.contains($0) }
+    // The other arguments after the title say where the action's parameters come from.
+    let sources = try action.labelledArguments.dropFirst().filter { !usual.contains($0.label) }
+    let labels = sources.map(\.label)
     var arguments: [Symbolic] = []
     if labels.isEmpty || labels[0] == "for" && labels.dropFirst().allSatisfy({ $0 == "_" }) {
-      for index in labels.indices {
-        guard case .type(let type) = action[index + 1] else { throw action.refusal }
+      for source in sources {
+        guard case .type(let type) = source.value else { throw action.refusal }
         let shape = try machine.types.finite(type)
-        arguments.append(try unknowns.choose(shape))
-        shownArguments.append((arguments[index], shape))
+        let argument = try unknowns.choose(shape)
+        arguments.append(argument)
+        shownArguments.append((argument, shape))
       }
     } else if labels.last == "each", labels.count > 1 {
       // The generic parameters are the state, and then the type of each argument.
-      for position in 1...labels.count {
+      for (position, source) in zip(1..., sources) {
         let elements: Symbolic
-        switch (labels[position - 1], action[position]) {
+        switch (source.label, source.value) {
         case ("for", .type(let type)), ("_", .type(let type)):
           arguments.append(try unknowns.choose(machine.types.finite(type)))
           continue
@@ -55,13 +58,14 @@ extension Transition {
         arguments.append(try choose(among: elements, action.types[position], action))
       }
     } else {
-      guard case .keyPath(let path, let type) = action[1] else { throw action.refusal }
+      guard case .keyPath(let path, let type)? = sources.first?.value else { throw action.refusal }
       switch (labels, try machine.types.shape(of: type)) {
       case (["each"], _): arguments = [try choose(among: state[path], type, action)]
       case (["receiving"], .network(let shape)), (["losing"], .network(let shape)):
         arguments = [try unknowns.choose(shape)]
         try take(arguments[0], at: path, isLost: labels == ["losing"])
-      case (["_", "_"], .network) where action.baseName == "On": arguments = try receiveCase(action, at: path)
+      case (["_", "_"], .network) where action.baseName == "On":
+        arguments = try receiveCase(sources.last!.value, of: action, at: path)
       default: throw action.refusal
       }
     }
@@ -69,12 +73,14 @@ extension Transition {
     let isOffered = isTaken
     machine.ghosts?.beginAction()
     let failure = try machine.pure {
-      let result = try machine.call(action["when"] ?? .defaulted, [state] + arguments)
+      let result = try machine.call(action.optionalArgument("when") ?? .defaulted, [state] + arguments)
       // A `finding:` closure that always traps has no result.
       let isEnabled = try result.isUndefined && machine.hasTrapped ? .no : (try? result.term) ?? result.isPresent
       if case .record = result { arguments.append(result["some"]) }
       isTaken = isTaken & isEnabled
-      guard let effect = action["then"] ?? action["effect"], isTaken != .no else { return }
+      guard let effect = try action.optionalArgument("then") ?? action.optionalArgument("effect"), isTaken != .no else {
+        return
+      }
       let address = machine.allocate(next)
       machine.branches = []
       _ = try machine.assuming(isEnabled) { try machine.call(effect, [address] + arguments) }
@@ -132,12 +138,13 @@ extension Transition {
     return element
   }
 
+  /// - Parameter kind: The enum case to receive, which is a function if the case has a payload.
   /// - Returns: The arguments for the closures of an `On` action.
-  private mutating func receiveCase(_ action: LibraryCall, at path: [String]) throws -> [Symbolic] {
+  private mutating func receiveCase(_ kind: Symbolic, of action: LibraryCall, at path: [String]) throws -> [Symbolic] {
     let machine = action.machine
     let hasPacket = action.callee.text.includes("DistCheckLanguage.AddressedMessage")
     let payload = try action.types.dropFirst(3).map { try unknowns.choose(machine.types.shape(of: $0)) }
-    var message = payload.isEmpty ? action[2] : try machine.pure { try machine.call(action[2], payload) }.result
+    var message = payload.isEmpty ? kind : try machine.pure { try machine.call(kind, payload) }.result
 
     var given: Set<Term> = []
     _ = Symbolic.tuple(payload).mapped { given.insert($0).memberAfterInsert }
