@@ -5,41 +5,67 @@ import DistCheckLogs
 extension HistoryBuilder {
   /// Interprets an error that is really a result, such as "key not found". Returns nil if the completion has no such
   /// error.
+  ///
+  /// An error that cannot be interpreted is recorded in `unknownErrors`, `untestedErrors` or `gaps`, because the verdict
+  /// may depend on it.
   mutating func answer(
     in event: Event, _ fields: EventFields, _ outcome: RecordedHistory.Outcome, to function: Function, _ index: Int
   ) -> ErrorMeaning? {
     guard let error = fields.error.map(event.shown), !OperationRecords.isZero(error) else { return nil }
-    let hasValue = outcome == .ok && fields.value.map(event.kind) ?? .null != .null
-    if hasValue, function.returnsValue { return nil }
+    let valueKind = fields.value.map(event.kind) ?? .null
+    let succeededWithValue = outcome == .ok && valueKind != .null
+    if succeededWithValue, function.returnsValue { return nil }
 
     // An explicit outcome takes precedence over the error text, which may come from a retry. Only the user's `--error`
     // option overrides it.
-    let isSettled = outcome == .unknown || hasValue
-    let meaning = isSettled ? ErrorMeaning(declaredFor: error, options) : meaning(ofError: error)
-    let isUnknown = meaning == nil && outcome == .failed && !options.allowedGaps.contains(.unknownErrors)
+    let hasExplicitOutcome = outcome == .unknown || succeededWithValue
+    let meaning = hasExplicitOutcome ? ErrorMeaning(declaredFor: error, options) : meaning(ofError: error)
 
-    if workload != nil {
-      guard workload == .object, service == nil else { return nil }
-      if isUnknown, ErrorCodes.suggestsAnswer(error) { untestedErrors.append(error) }
-      return meaning?.isAnswer == true ? meaning : nil
+    guard let meaning else {
+      if outcome == .failed, !options.allowedGaps.contains(.unknownErrors) { noteUnknownError(error, function, index) }
+      return nil
     }
+    if workload != nil { return isUserDefinedObject && meaning.isAnswer ? meaning : nil }
+
     if function == .txn, meaning == .absent {
       gaps.note(
         "the transaction in line \(line(of: index)) reports a missing key, but not which one; "
           + "record that read, or pass --error TEXT=fail", acceptedBy: .init("--error", "\(error)=fail"))
     }
-
-    let possible = isUnknown ? ErrorMeaning(possibleAnswerTo: function) : meaning
-    guard let possible, possible.answers(function) else { return nil }
-    let hasKey = operations[index].key != Self.openKey || arePairs != true && !hasKeyField
-    switch (isUnknown, hasKey) {
-    case (false, true): return possible
-    case (true, true): unknownErrors.append((error, possible, function, index))
-    case (true, false): untestedErrors.append(error)
-    case (false, false):
+    guard meaning.answers(function) else { return nil }
+    guard isKeyKnown(ofOperation: index) else {
       gaps.note("the operation in line \(line(of: index)) returned an error, but its invocation does not name a key")
+      return nil
     }
-    return nil
+    return meaning
+  }
+
+  /// Records the unrecognised error of a failed operation, if the error could be a result from the store.
+  private mutating func noteUnknownError(_ error: String, _ function: Function, _ index: Int) {
+    if workload != nil {
+      if isUserDefinedObject, ErrorCodes.suggestsAnswer(error) { untestedErrors.append(error) }
+      return
+    }
+
+    guard let possibleAnswer = ErrorMeaning(possibleAnswerTo: function), possibleAnswer.answers(function) else {
+      return
+    }
+    if isKeyKnown(ofOperation: index) {
+      unknownErrors.append((error, possibleAnswer, function, index))
+    } else {
+      // A result can only be tested against the history of its key.
+      untestedErrors.append(error)
+    }
+  }
+
+  /// Whether the history is of a user-defined type. That is the only workload whose errors `answer` treats as results.
+  private var isUserDefinedObject: Bool { workload == .object && service == nil }
+
+  /// Whether it is clear which key an operation applies to. In a history without keys, that is always clear.
+  private func isKeyKnown(ofOperation index: Int) -> Bool {
+    let namesKey = operations[index].key != Self.openKey
+    let historyHasKeys = arePairs == true || hasKeyField
+    return namesKey || !historyHasKeys
   }
 
   /// Meanings are cached, because a history repeats a few errors many times.
@@ -50,20 +76,27 @@ extension HistoryBuilder {
     return meaning
   }
 
+  /// Records an error as the result of its operation. For example, "key not found" becomes a read of no value.
   mutating func takeError(_ json: String, _ meaning: ErrorMeaning, _ function: Function, _ index: Int) {
     if workload != nil {
       calls[index].result = JSONWriter.object(["error": json])
-    } else if function.returnsValue || function == .cas && meaning == .absent {
-      if function == .cas { operations[index].call = .read }
+    } else if function.returnsValue {
+      operations[index].result = Names.none
+    } else if function == .cas, meaning == .absent {
+      // A compare-and-set that finds no key changes nothing, and observes the same as a read of that key.
+      operations[index].call = .read
       operations[index].result = Names.none
     } else if function == .contains {
       operations[index].result = 0
     } else {
       answers.add(.truth(false), to: function, at: index)
     }
-    guard !remarks.contains(where: { $0.hasPrefix("Errors") }) else { return }
-    remarks.append(
-      "Errors such as \(json.prefix(60)) are treated as results from the store, and are checked. See --error.")
+
+    let hasRemark = remarks.contains { $0.hasPrefix("Errors") }
+    if !hasRemark {
+      remarks.append(
+        "Errors such as \(json.prefix(60)) are treated as results from the store, and are checked. See --error.")
+    }
   }
 
   /// Builds an alternative history in which every unrecognised error is a real result, such as "key not found". Returns
