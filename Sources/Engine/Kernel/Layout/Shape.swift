@@ -39,37 +39,58 @@ package indirect enum Shape {
     func shape(of field: Layout.Field) -> Shape {
       Shape(field.layout, example: example.map { $0 + field.offset }, inside: enclosing)
     }
+    /// The shape of the elements of a subset, or of the keys of a map.
     func domain(_ values: [Value]) -> Shape { layout.domain.map { Shape($0.layout) } ?? Shape(oneOf: values) }
+
     switch layout.kind {
+    // These features are shown differently from how they are stored, so they come before the plain kinds.
     case .ordinal where layout.feature?.isCounter ?? false: self = .counter
     case .record where layout.feature == .fraction || layout.feature == .duration: self = .text
     case .integer where layout.feature == .floatingPoint: self = .double
     case .enumeration where layout.feature == .untagged: self = .text
+
     case .integer: self = .integer
     case .ordinal(let values): self.init(oneOf: values)
     case .enumeration(let enumeration):
       let cases = enumeration.cases.map { (name: $0.name, payload: $0.payload.map { Shape($0) }) }
-      self = enumeration.isOptional ? .optional(cases.compactMap(\.payload).first ?? .text) : .cases(cases)
+      if enumeration.isOptional {
+        let wrapped = cases.compactMap(\.payload).first ?? .text
+        self = .optional(wrapped)
+      } else {
+        self = .cases(cases)
+      }
     case .record(let fields): self = .record(fields.map { ($0.name, shape(of: $0)) })
     case .subset(let elements): self = .collection(domain(elements), .set)
     case .map(let keys, let value):
       self = .map(keys: keys, key: domain(keys), value: Shape(value, example: example, inside: enclosing))
     case .list(let list):
-      let isSet = example.map(list.isSet) ?? (list.links == nil && withUnsafePointer(to: 0) { list.isSet($0) })
-      let unordered: Kind = isSet ? .set : .bag
-      self = .collection(
-        Shape(list.element, inside: enclosing), list.isOrdered ? .sequence(first: list.firstIndex) : unordered)
+      let kind = Self.kind(of: list, example: example)
+      self = .collection(Shape(list.element, inside: enclosing), kind)
     case .packet(let from, let to, let body):
       self = .packet(from: shape(of: from), to: shape(of: to), body: shape(of: body))
     case .hidden(_, let shown):
-      self = shape(of: shown)
-      guard case .named(let name)? = layout.feature else { return }
-      if case .record(let fields) = self, fields.isEmpty {
-        self = .cases([(name, nil)])
+      if case .named(let name)? = layout.feature {
+        self = Self.singleCase(name, payload: shape(of: shown))
       } else {
-        self = .cases([(name, self)])
+        self = shape(of: shown)
       }
     }
+  }
+
+  private static func kind(of list: Layout.List, example: UnsafeRawPointer?) -> Kind {
+    if list.isOrdered { return .sequence(first: list.firstIndex) }
+    if let example { return list.isSet(example) ? .set : .bag }
+    // Only a network's value says whether the network is a set, so without an example it counts as a bag.
+    if list.links != nil { return .bag }
+    // Other lists ignore the address that `isSet` is given.
+    let isSet = withUnsafePointer(to: 0) { list.isSet($0) }
+    return isSet ? .set : .bag
+  }
+
+  /// A labelled request or reply is shown like an enum case. A body without fields is shown as the label alone.
+  private static func singleCase(_ name: String, payload: Shape) -> Shape {
+    if case .record(let fields) = payload, fields.isEmpty { return .cases([(name, nil)]) }
+    return .cases([(name, payload)])
   }
 
   private init(oneOf values: [Value]) {
@@ -80,6 +101,7 @@ package indirect enum Shape {
     }
   }
 
+  /// Infers a shape from a single value, for which there is no layout. The elements of collections stay `unknown`.
   package init(of value: Value) {
     switch value {
     case .record(let fields): self = .record(fields.map { ($0.name, Shape(of: $0.value)) })
@@ -96,13 +118,18 @@ package indirect enum Shape {
     }
   }
 
+  /// The shape without any enclosing optionals.
   package var unwrapped: Shape { if case .optional(let wrapped) = self { wrapped.unwrapped } else { self } }
 }
 
 extension TransitionSystem {
+  /// The shape of a state as reports show it: the stored fields, followed by the views.
   package var shownShape: Shape {
-    let shape = initialStates.first?.withUnsafeBytes { Shape(layout, example: $0.baseAddress) } ?? Shape(layout)
-    guard case .record(let fields) = shape else { return shape }
-    return .record(fields + zip(shownNames, views).map { ($0, $1.layout.map { Shape($0) } ?? .text) })
+    let stored = initialStates.first?.withUnsafeBytes { Shape(layout, example: $0.baseAddress) } ?? Shape(layout)
+    guard case .record(let fields) = stored else { return stored }
+    let viewFields = zip(shownNames, views).map { name, view in
+      (name: name, shape: view.layout.map { Shape($0) } ?? .text)
+    }
+    return .record(fields + viewFields)
   }
 }
