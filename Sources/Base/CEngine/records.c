@@ -6,13 +6,15 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "cengine.h"
+
 // A hash table with linear probing. A slot has the lower half of a record's number, and then its place.
 struct table {
   uint64_t mask;
   uint64_t *slots;
 };
 
-enum { CHUNK_WORDS = 1 << CE_CHUNK_BITS, HUGE_PAGE = 2 << 20, FIRST_SLOTS = 512, HEADER_WORDS = 2 };
+enum { CHUNK_WORDS = 1 << CE_CHUNK_BITS, FIRST_SLOTS = 512, HEADER_WORDS = 2 };
 
 char *ce_shared_chunks[CE_CHUNK_COUNT];
 ce_pool ce_pool_of_process = {
@@ -31,17 +33,15 @@ ce_pool *ce_make_pool(uint64_t mask) {
 
 // Zeroed memory. Records are read in random order, so large pages save many misses in the TLB.
 static void *map_pages(size_t size, bool isLarge) {
-  size_t slack = isLarge ? HUGE_PAGE : 0;
+  size_t slack = isLarge ? CE_LARGE_PAGE : 0;
   char *start = mmap(NULL, size + slack, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANON, -1, 0);
   if (start == MAP_FAILED) return NULL;
   if (!isLarge) return start;
 
-  size_t before = -(uintptr_t)start % HUGE_PAGE;
+  size_t before = -(uintptr_t)start % CE_LARGE_PAGE;
   if (before > 0) munmap(start, before);
   munmap(start + before + size, slack - before);
-#if defined(MADV_HUGEPAGE)
-  madvise(start + before, size, MADV_HUGEPAGE);
-#endif
+  ce_prefer_large_pages(start + before, size);
   return start + before;
 }
 
@@ -81,7 +81,7 @@ static bool grow(ce_pool *pool) {
   table *larger = malloc(sizeof *larger);
   if (larger == NULL) return false;
   larger->mask = old == NULL ? FIRST_SLOTS - 1 : 2 * old->mask + 1;
-  larger->slots = map_pages(bytes_of(larger), bytes_of(larger) >= HUGE_PAGE);
+  larger->slots = map_pages(bytes_of(larger), bytes_of(larger) >= CE_LARGE_PAGE);
   if (larger->slots == NULL) {
     free(larger);
     return false;

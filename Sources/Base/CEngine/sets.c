@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 
+#include "cengine.h"
 #include "pool.h"
 
 enum { MAX_WIDTH = CE_SET_ELEMENT_BYTES / 8, MASK_WIDTH = CE_SET_ELEMENT_COUNT / 64, SLOT_BITS = 11 };
@@ -37,12 +37,9 @@ struct ce_set_table {
 static const uint64_t factor = 0x9E3779B97F4A7C15;
 
 static entry *make_entries(size_t size) {
-  const size_t hugePage = 2 << 20;
-  entry *entries = aligned_alloc(size < hugePage ? sizeof(entry) : hugePage, size);
+  entry *entries = aligned_alloc(size < CE_LARGE_PAGE ? sizeof(entry) : CE_LARGE_PAGE, size);
   if (entries == NULL) return NULL;
-#ifdef MADV_HUGEPAGE
-  if (size >= hugePage) madvise(entries, size, MADV_HUGEPAGE);
-#endif
+  ce_prefer_large_pages(entries, size);
   return memset(entries, 0, size);
 }
 

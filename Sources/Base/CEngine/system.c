@@ -1,6 +1,7 @@
 // System calls that differ on macOS. They are in C because they need macros that Swift cannot import.
 #include "cengine.h"
 #include <poll.h>
+#include <sys/mman.h>
 #if defined(__APPLE__)
 #include <mach/mach.h>
 #include <sys/select.h>
@@ -23,6 +24,15 @@ int ce_wait_for_input(int descriptor, int milliseconds) {
 #endif
   struct pollfd request = {.fd = descriptor, .events = POLLIN};
   return poll(&request, 1, milliseconds);
+}
+
+void ce_prefer_large_pages(void *start, size_t size) {
+#if defined(MADV_HUGEPAGE)
+  if (size >= CE_LARGE_PAGE) madvise(start, size, MADV_HUGEPAGE);
+#else
+  (void)start;
+  (void)size;
+#endif
 }
 
 int64_t ce_memory_footprint(void) {

@@ -1,3 +1,5 @@
+internal import CDistCheckEngine
+
 /// Zeroed memory straight from the operating system.
 package enum Pages {
   /// The page size, which is 4 kB on x86-64. Systems on arm64 also use 16 kB and 64 kB.
@@ -13,9 +15,7 @@ package enum Pages {
 
   /// Asks for pages of 2 MB, where the system has them.
   package static func preferLarge(_ start: UnsafeMutableRawPointer, byteCount: Int) {
-    #if os(Linux)
-      if byteCount >= 2 << 20 { madvise(start, byteCount, MADV_HUGEPAGE) }
-    #endif
+    ce_prefer_large_pages(start, byteCount)
   }
 
   /// Zeroes whole pages, and returns their memory to the operating system.

@@ -181,6 +181,11 @@ int ce_wait_for_input(int descriptor, int milliseconds);
 /// The resident memory of this process in bytes, or 0 if it is unknown. On macOS it includes compressed pages.
 int64_t ce_memory_footprint(void);
 
+enum { CE_LARGE_PAGE = 2 << 20 };
+
+/// Asks for pages of `CE_LARGE_PAGE` bytes, if the system has them and the memory can fill one.
+void ce_prefer_large_pages(void *start, size_t size);
+
 /// Forces the portable code (true) or lets the processor decide (false). For tests.
 void ce_work_portably(bool portably);
 
