@@ -36,7 +36,7 @@ import Testing
     let element = try #require(ValueCoder.of(pooled).codecs[0])
     return withExtendedLifetime(set) {
       let storage = TableStorage(at: unsafeBitCast(set, to: UnsafeRawPointer.self))
-      let table = ValueCache.current.plainType(element).sets
+      let table = ValueCache.current.setTable(element)
       return ce_find_set(table, storage.keys, storage.bitmap(isSet: true), storage.count).map { $0.pointee != 0 }
     }
   }

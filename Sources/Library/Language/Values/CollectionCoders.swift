@@ -126,7 +126,7 @@ final class TableCoder<Values: Collection>: CollectionCoder<Values> {
     let storage = TableStorage(at: table.load(as: UnsafeRawPointer.self))
     let codec = codecs[0].unsafelyUnwrapped
     guard isSet, storage.count > 0, !codec.hasPooledFields,
-      let known = ce_find_set(cache.plainType(codec).sets, storage.keys, storage.bitmap(isSet: true), storage.count)
+      let known = ce_find_set(cache.setTable(codec), storage.keys, storage.bitmap(isSet: true), storage.count)
     else { return encode(storage, cache, mayBeDraft: mayBeDraft) }
 
     if known.pointee == 0 { known.pointee = encode(storage, cache, mayBeDraft: false) }

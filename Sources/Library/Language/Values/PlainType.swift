@@ -6,15 +6,19 @@ import DistCheckSystem
 /// same content if they have the same bytes.
 struct PlainType: BitwiseCopyable {
   let codec: UnsafeMutableRawPointer
-  /// The numbers of sets (see `sets.h`), or nil if the elements are too large.
-  let sets: OpaquePointer?
+  private var sets: OpaquePointer? = nil
   private let beforeLastSort: FlatList<UInt8> = FlatList()
   private let afterLastSort: FlatList<UInt8> = FlatList()
 
-  init(_ codec: ImageCodec) {
-    self.codec = codec.address
-    sets = ce_make_set_table(
-      codec.size, codec.stride, { ImageCodec(at: $0!).unusedBytes?.clearAll($1!) }, codec.address)
+  init(_ codec: ImageCodec) { self.codec = codec.address }
+
+  /// The numbers of sets (see `sets.h`), or nil if the elements are too large. The table is made on first use, because
+  /// a sort does not need it.
+  mutating func setTable() -> OpaquePointer? {
+    if let sets { return sets }
+    let element = ImageCodec(at: codec)
+    sets = ce_make_set_table(element.size, element.stride, { ImageCodec(at: $0!).unusedBytes?.clearAll($1!) }, codec)
+    return sets
   }
 
   func deallocate() {

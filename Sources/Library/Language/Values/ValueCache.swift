@@ -135,11 +135,17 @@ struct ValueCache {
   }
 
   /// The codec's type must have no pooled fields.
-  func plainType(_ codec: ImageCodec) -> PlainType {
+  func plainType(_ codec: ImageCodec) -> PlainType { placeOfPlainType(codec).pointee }
+
+  /// The table for sets whose elements have this codec. The codec's type must have no pooled fields.
+  func setTable(_ codec: ImageCodec) -> OpaquePointer? { placeOfPlainType(codec).pointee.setTable() }
+
+  /// The pointer is valid until another type is added.
+  private func placeOfPlainType(_ codec: ImageCodec) -> UnsafeMutablePointer<PlainType> {
     let types = storage.pointee.plainTypes
-    for type in types.elements where type.codec == codec.address { return type }
+    for index in 0..<types.count where types.base[index].codec == codec.address { return types.base + index }
     types.append(PlainType(codec))
-    return types.base[types.count - 1]
+    return types.base + (types.count - 1)
   }
 
   // MARK: Flat collections
