@@ -29,11 +29,7 @@ struct TableSpecification<State: Numbered>: Specification {
   }
 
   /// The tables have sets, so testing their iteration orders would take longer than the search.
-  func system() throws -> TransitionSystem {
-    var system = try lowered()
-    system.findHiddenInputs = nil
-    return system
-  }
+  func system() throws -> TransitionSystem { try lowered().withoutHiddenInputTest }
 
   private func isEnabled(_ action: Int, _ state: State, _ ordinal: Int) -> Bool {
     table.actions[action][state.number][ordinal] != nil

@@ -73,9 +73,7 @@ private struct Rules {
   func counts<Message: Coded>(_: Message.Type, isSymmetric: Bool = false) throws -> [Int] {
     var model = Model("random", Gossip<Message>(rules: self)).faults(budget).mayStopAnywhere()
     if isSymmetric { model = model.symmetric() }
-    var system = try model.lowered()
-    system.findHiddenInputs = nil
-    var checker = Checker(system)
+    var checker = Checker(try model.lowered().withoutHiddenInputTest)
     checker.options.threads = 1
     let result = checker.check()
     try #require(result.holds && result.isComplete)

@@ -9,11 +9,10 @@ import Testing
 @Suite(.timed) struct AnyMessagesValueTests {
   private func check(_ given: TransitionSystem, seed: Int) throws -> CheckResult {
     var system = seed % 2 == 1 ? try given.symmetric() : given
-    system.findHiddenInputs = nil
     if seed % 3 == 1 { system = system.withFaults([.crash: 1]) }
     var options = SearchOptions(threads: seed / 2 % 2 + 1)
     options.anyMessages = true
-    return Checker(system, options: options).check()
+    return Checker(system.withoutHiddenInputTest, options: options).check()
   }
 
   @Test func pooledPayloadsBehaveLikeNumbers() throws {

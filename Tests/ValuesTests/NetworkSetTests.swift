@@ -36,8 +36,7 @@ import Testing
     _ system: TransitionSystem, bounds: Bounds = Bounds(), witnesses: Set<String> = [],
     _ adjust: (inout NetworkSetOptions) -> Void
   ) -> CheckResult {
-    var system = system
-    system.findHiddenInputs = nil
+    let system = system.withoutHiddenInputTest
     var options = SearchOptions(threads: 1)
     options.tables.use = .never
     options.checksLiveness = false

@@ -154,8 +154,7 @@ import Testing
       }
     }
     let model = Model("rare", machine)
-    var system = try model.lowered()
-    system.findHiddenInputs = nil
+    let system = try model.lowered().withoutHiddenInputTest
 
     #expect(model.hiddenInputs(in: system, .reachable, stepLimit: 8).fault == nil)
     let result = Checker(system).check()

@@ -85,8 +85,7 @@ import Testing
   private func search(_ specification: some Specification, _ change: (inout SearchOptions) -> Void = { _ in }) throws
     -> CheckResult
   {
-    var system = try specification.lowered().symmetric()
-    system.findHiddenInputs = nil
+    let system = try specification.lowered().symmetric().withoutHiddenInputTest
     var options = SearchOptions(threads: 2)
     change(&options)
     return Checker(system, options: options).check()
@@ -179,8 +178,7 @@ import Testing
         s.sum = withUnsafeBytes(of: s.network) { $0.reduce(1) { $0 + Int($1) } }
       }
     }
-    var system = try machine.lowered()
-    system.findHiddenInputs = nil
+    let system = try machine.lowered().withoutHiddenInputTest
     var options = SearchOptions(threads: 1)
     options.tables.use = .always
     let result = Checker(system, options: options).check()

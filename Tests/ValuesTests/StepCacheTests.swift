@@ -21,7 +21,7 @@ import Testing
         case 1: try RandomMail<[Int]>(seed: seed).lowered()
         default: try RandomMail<String>(seed: seed).lowered()
         }
-      system.findHiddenInputs = nil
+      system = system.withoutHiddenInputTest
       if isSymmetric { system = try system.symmetric() }
       return hasBudget ? system.withFaults([.crash: 1, .loss: 1, .duplication: 1, .overflow: 2]) : system
     }

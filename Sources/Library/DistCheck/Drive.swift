@@ -99,8 +99,7 @@ extension [Model] {
   func sources(for system: TransitionSystem, seed: Int) -> [Campaign.Source] {
     filter { $0.script != nil || $0.expectation.outcome != .holds }.map { model in
       Campaign.Source(name: model.name, isScenario: model.script != nil) { time in
-        guard var own = try? model.lowered() else { return nil }
-        own.findHiddenInputs = nil
+        guard let own = try? model.lowered().withoutHiddenInputTest else { return nil }
         let result =
           model.script.map { ScriptRun($0, in: own).result } ?? Checker(own, bounds: Bounds(timeout: time)).check()
         let trace =

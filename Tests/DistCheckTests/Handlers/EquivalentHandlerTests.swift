@@ -23,8 +23,7 @@ import Testing
   private func search(_ design: HandlerDesign, _ form: HandlerDesign.Form) throws -> CheckResult {
     let model = HandlerSpecification(design: design, form: form).model
     if design.kind == .name && design.reference == .scenario { return try check(model) }
-    var system = try model.lowered()
-    system.findHiddenInputs = nil
+    let system = try model.lowered().withoutHiddenInputTest
     return Checker(system, options: SearchOptions(threads: 1)).check()
   }
 

@@ -151,9 +151,8 @@ extension CallDesign {
     LineTable.forgetPrograms(of: ID<Clients, 2>.Processes<CallerLocals>.self)
     LineTable.forgetPrograms(of: ID<Replicas, 2>.Processes<ReplicaLocals>.self)
 
-    var system = try CallSpecification<CallComparison.Flag>(design: self).lowered()
     // The test of iteration orders would take most of the time, and has its own suite.
-    system.findHiddenInputs = nil
+    var system = try CallSpecification<CallComparison.Flag>(design: self).lowered().withoutHiddenInputTest
     if let budget { system = system.withFaults(budget) }
     return isSymmetric ? try system.symmetric() : system
   }

@@ -118,7 +118,7 @@ struct Target {
     do { system = try (flatCode?.replacingFunctions(of: model) ?? model).lowered() } catch { throw failure(error) }
     if let objection = flatCode?.objection { throw .retry(.cannotUseFlatCode, because: objection) }
     // Tasks call `hiddenInputs(in:)` instead, which tests more.
-    system.findHiddenInputs = nil
+    system = system.withoutHiddenInputTest
 
     ignoringTraps { [constants = system.constants] in declaration = model.declaration(with: constants) }
     system.presentation.declaration = declaration
