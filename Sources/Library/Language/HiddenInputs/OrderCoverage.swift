@@ -6,12 +6,6 @@ import DistCheckRuntime
 /// elements in both orders, and once every two equal tables have had different first elements. Only tables that occur
 /// in all rounds count. The others are the partial results of loops over a table.
 struct OrderCoverage {
-  private struct Key: Hashable {
-    let content: UInt64
-    /// The number of equal tables that were created earlier in the round, not counting copies.
-    let occurrence: Int
-  }
-
   private struct Progress {
     let table: HashTable
     /// The bits of `HashTable.positions` that have not yet occurred.
@@ -20,21 +14,23 @@ struct OrderCoverage {
     var history: UInt64 = 0
   }
 
-  private var progress: [Key: Progress] = [:]
+  /// A key is a hash of a table's content, and of the number of equal tables that were created earlier in the round,
+  /// not counting copies.
+  private var progress: [UInt64: Progress] = [:]
   private var roundCount: Int = 0
 
   /// Adds the tables of a round, in the order of their creation.
   mutating func add(_ tables: [HashTable]) {
     var seen = Set<UInt64>(minimumCapacity: tables.count)
     var counts = [UInt64: Int](minimumCapacity: tables.count)
-    var updated = [Key: Progress](minimumCapacity: tables.count)
+    var updated = [UInt64: Progress](minimumCapacity: tables.count)
 
     for table in tables {
       guard seen.insert(mix(table.content, table.seed.word)).inserted else { continue }
       let occurrence: Int = counts[table.content] ?? 0
       counts[table.content] = occurrence + 1
 
-      let key = Key(content: table.content, occurrence: occurrence)
+      let key = mix(table.content, occurrence.word)
       guard var own = roundCount == 0 ? Progress(table: table, waiting: table.allPositions) : progress[key] else {
         continue
       }
@@ -48,7 +44,8 @@ struct OrderCoverage {
   }
 
   var uncoveredTable: HashTable? {
-    // A large table has no positions to wait for, so it gets a fixed number of rounds.
+    // Every table gets at least one round for each element, up to `smallCount`. A large table has no positions to wait
+    // for, and a small one has too few if some of its elements cannot be told apart.
     let unfinished = progress.values.first {
       $0.waiting != 0 || roundCount < min($0.table.count, HashTable.smallCount)
     }
