@@ -57,11 +57,13 @@ import Testing
         == ["1", "2"].map { ["Sources/limit.swift", $0, "error", message] })
   }
 
-  @Test func driveReportsACompileError() async throws {
-    try workspace.write("typo.swift", Fixture.counter().replacing("s.n += 1", with: "s.m += 1"))
+  @Test func driveReportsACompileErrorWithItsHint() async throws {
+    let source = Fixture.counter(fields: "var total = 0").replacing("s.n += 1", with: "s.totl += 1")
+    try workspace.write("typo.swift", source)
     let outcome = try await workspace.run("drive", "typo.swift", "--problems", "--", "true")
     #expect(outcome.code == 65)
-    #expect(outcome.errors.contains("\ntypo.swift:10: error: value of type 'Counter.State' has no member 'm'\n"))
+    let error = "typo.swift:10: error: value of type 'Counter.State' has no member 'totl'"
+    #expect(outcome.errors.contains("\n\(error); hint: State has no member totl; did you mean total?\n"))
   }
 
   /// An undefined name leaves the type of an enum case unknown. That must not be reported as a second error.

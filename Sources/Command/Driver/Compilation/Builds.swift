@@ -77,8 +77,15 @@ package final class Builds: Sendable {
       return try await program(build, manner)
     }
     if manner == .shown { show(outcome) }
+    if case .failure(var error) = outcome.program, !error.compileErrors.isEmpty {
+      error.compileErrors = CompilerAdvice.adding(
+        to: error.compileErrors, diagnostics: outcome.diagnostics, sources: sourceTexts)
+      throw error
+    }
     return try outcome.program.get()
   }
+
+  private var sourceTexts: [String: String] { Dictionary(file.sources.map { ($0.path, $0.source) }) { $1 } }
 
   /// Runs the compiler on this file, or on another version of it, without producing a program.
   package func examine(
@@ -149,8 +156,7 @@ package final class Builds: Sendable {
     }
     if isNew(outcome.diagnostics) {
       if case .failure = outcome.program {
-        let sources = Dictionary(file.sources.map { ($0.path, $0.source) }) { $1 }
-        CompilerAdvice.lines(for: outcome.diagnostics, sources: sources).forEach(Terminal.complain)
+        CompilerAdvice.lines(for: outcome.diagnostics, sources: sourceTexts).forEach(Terminal.complain)
       }
       Terminal.passOn(outcome.diagnostics)
     }

@@ -1,4 +1,14 @@
+import DistCheckReporting
+
 enum CompilerAdvice {
+  /// A piece of advice for the error at `errorLine`.
+  private struct Hint {
+    let path: String
+    let errorLine: Int
+    let lineToChange: Int
+    let text: String
+  }
+
   static let needsEffect: String = "an action with a guard also needs an effect: Action(…) { s in … } then: { s in … }"
 
   /// A placeholder for the name of the field that the error is about.
@@ -85,19 +95,38 @@ enum CompilerAdvice {
   ///
   /// - Parameter sources: The texts of the files, keyed by their paths in the diagnostics.
   static func lines(for diagnostics: String, sources: [String: String]) -> [String] {
+    hints(for: diagnostics, sources: sources).map { "\($0.path):\($0.lineToChange): \($0.text)" }
+  }
+
+  /// The errors of the diagnostics, each with its advice at the end of its message, for annotations and reports.
+  static func adding(to errors: [CompileError], diagnostics: String, sources: [String: String]) -> [CompileError] {
+    var errors = errors
+    for hint in hints(for: diagnostics, sources: sources) {
+      guard let index = errors.firstIndex(where: { $0.file == hint.path && $0.line == hint.errorLine }) else {
+        continue
+      }
+      let place = hint.lineToChange == hint.errorLine ? "" : " for line \(hint.lineToChange)"
+      errors[index].message += "; hint\(place): \(hint.text)"
+    }
+    return errors
+  }
+
+  private static func hints(for diagnostics: String, sources: [String: String]) -> [Hint] {
     let files = sources.mapValues(SourceTokens.init)
     var given: Set<String> = []
-    var lines: [String] = []
+    var hints: [Hint] = []
     for line in diagnostics.split(whereSeparator: \.isNewline) {
       guard let (_, path, row, column, text) = line.wholeMatch(of: /(\S.*?):(\d+):(\d+): error: (.*)/)?.output,
-        let code = files[String(path)], let index = code.index(line: Int(row) ?? 0, column: Int(column) ?? 0),
+        let errorLine = Int(row), let code = files[String(path)],
+        let index = code.index(line: errorLine, column: Int(column) ?? 0),
         let advice = advice(for: CompilerMessage(text: text, code: code, index: index)),
         given.insert(advice.text).inserted
       else { continue }
 
-      lines.append("\(path):\(advice.index.map { "\(code.line(of: $0))" } ?? String(row)): \(advice.text)")
+      let lineToChange = advice.index.map { code.line(of: $0) } ?? errorLine
+      hints.append(Hint(path: String(path), errorLine: errorLine, lineToChange: lineToChange, text: advice.text))
     }
-    return lines
+    return hints
   }
 
   private static func advice(for error: CompilerMessage) -> Advice? {
