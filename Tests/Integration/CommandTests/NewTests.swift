@@ -9,7 +9,12 @@ import Testing
   @Test func writesWhatCanBeChecked() async throws {
     let written = try await workspace.run("new", "leader-lease")
     #expect(written.code == 0)
-    #expect(written.output == "created leader-lease.swift; check it with: distcheck leader-lease.swift\n")
+    #expect(
+      written.output == """
+        wrote compile_flags.txt, which editors need for code completion
+        created leader-lease.swift; check it with: distcheck leader-lease.swift
+
+        """)
     #expect(written.errors.isEmpty)
     let source = try workspace.contents(of: "leader-lease.swift")
     #expect(source.contains("struct LeaderLease<let clients: Int>: Specification {"))
@@ -59,6 +64,7 @@ import Testing
     try workspace.write("compile_flags.txt", "-Wall\n")
     let outcome = try await workspace.run("new", "lease")
     #expect(outcome.code == 0 && outcome.errors.contains("add these flags, one per line: -I "))
+    #expect(!outcome.output.contains("compile_flags.txt"))
     #expect(try workspace.contents(of: "compile_flags.txt") == "-Wall\n")
   }
 

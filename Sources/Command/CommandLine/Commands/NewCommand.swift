@@ -45,6 +45,8 @@ struct NewCommand: ParsableCommand {
     "DistCheckSwift",
   ]
 
+  private static let flagsFile: String = "compile_flags.txt"
+
   func validate() throws {
     if name.isEmpty { throw ValidationError("new: the name is empty") }
     if style != nil && from != nil { throw ValidationError("--style and --from cannot be used together") }
@@ -59,7 +61,7 @@ struct NewCommand: ParsableCommand {
 
     // Copy the files that the specification is compiled with into the same folder, unless they are already there.
     for directive in files[0].text.matches(of: SpecificationFile.directive) {
-      let other = String((path.lastIndex(of: "/").map { path[...$0] } ?? "") + directive.path)
+      let other = Self.neighbour(of: path, named: String(directive.path))
       if other == path {
         throw CommandError(.usage, "\(path): \(from ?? "") needs another file with this name; choose a different name")
       }
@@ -78,9 +80,17 @@ struct NewCommand: ParsableCommand {
       }
     }
 
-    writeEditorFlags(in: url.deletingLastPathComponent())
+    if writeEditorFlags(in: url.deletingLastPathComponent()) {
+      let flags = Self.neighbour(of: path, named: Self.flagsFile)
+      Terminal.print("wrote \(flags), which editors need for code completion")
+    }
     let others = files.count > 1 ? ", with \(files.dropFirst().map(\.path).joined(separator: " and "))" : ""
     Terminal.print("created \(path)\(others); check it with: distcheck \(path.shellPath)")
+  }
+
+  /// The path of another file in the same folder, with the folder spelled as the user gave it.
+  private static func neighbour(of path: String, named name: String) -> String {
+    String(path.lastIndex(of: "/").map { path[...$0] } ?? "") + name
   }
 
   /// The source without its expected state counts, which the first edit would invalidate.
@@ -124,22 +134,26 @@ struct NewCommand: ParsableCommand {
   ///
   /// A file that distcheck wrote earlier is replaced, because the library may have moved. The specification has already
   /// been written, so a failure here is only a warning.
-  private func writeEditorFlags(in folder: URL) {
-    let file = folder.appending(path: "compile_flags.txt")
+  ///
+  /// - Returns: Whether the file was written.
+  private func writeEditorFlags(in folder: URL) -> Bool {
+    let file = folder.appending(path: Self.flagsFile)
     let common = ["-swift-version", "6", "-parse-as-library", "-module-name", "CheckedSpecification"]
     do {
       let flags = try CompiledLibrary().compilerFlags + common
       if (try? FileManager.default.attributesOfItem(atPath: file.path)) != nil {
         let old = (try? String(contentsOf: file, encoding: .utf8))?.split(separator: "\n").map(String.init) ?? []
         guard old.suffix(common.count) == common[...] else {
-          return Terminal.complain(
+          Terminal.complain(
             """
             \(file.relativePath): already exists and was left unchanged; for editor support, add these flags, one per \
             line: \(flags.joined(separator: " "))
             """)
+          return false
         }
       }
       try Data((flags.joined(separator: "\n") + "\n").utf8).write(to: file, options: .atomic)
+      return true
     } catch {
       Terminal.complain(
         """
@@ -147,6 +161,7 @@ struct NewCommand: ParsableCommand {
         \((error as? CommandError)?.message ?? systemReason(error))
         """
       )
+      return false
     }
   }
 }
