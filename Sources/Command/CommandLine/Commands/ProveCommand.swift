@@ -2,6 +2,7 @@ import ArgumentParser
 import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 struct ProveCommand: AsyncParsableCommand, TimeLimited {
@@ -13,7 +14,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
       property false. If so, distcheck looks for the missing invariants, or for a run that violates the property. \
       You can also write helper invariants yourself, as Inductive("…") { s in … } (distcheck help proofs). With a \
       range, as in -D nodes=3...8, the invariants found for one size are tried at the next. This command needs the \
-      Z3 library: apt-get install libz3-4.
+      Z3 library: \(Platform.installZ3).
       """)
 
   @OptionGroup var choice: ModelChoice
