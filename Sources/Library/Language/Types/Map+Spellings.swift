@@ -3,6 +3,10 @@ import DistCheckKernel
 // The operations of Swift's `Dictionary`. They are disfavoured overloads, so that a specification's own extension with the
 // same name keeps its meaning. The views are emitted into the client, because Swift 6.3 otherwise crashes on a key path
 // to them, such as `each: \.map.keys`.
+//
+// `Table` repeats these declarations. In a protocol extension they would be ambiguous with the members of a
+// specification's own protocols. Also, `Map.ValueView` and `Table.ValueView` are released as separate types, and
+// `distcheck help` and the prover for all sizes find a member by its type's name.
 
 extension Map {
   /// All values of the key type, including keys whose value is nil.
@@ -82,14 +86,7 @@ extension Map where Value: ExpressibleByNilLiteral {
   /// Creates a map of optionals from a literal such as `[:]` or `[.red: 1]`. The other keys have the value nil.
   @inlinable @_disfavoredOverload
   public init(dictionaryLiteral entries: (Key, Value)...) {
-    self.init { (key: Key) -> Value in
-      var found: Value? = .none
-      for entry in entries where entry.0.ordinal == key.ordinal {
-        if case .some = found { specificationFailure("a map literal contains a duplicate key") }
-        found = .some(entry.1)
-      }
-      return found ?? Value(nilLiteral: ())
-    }
+    self.init { (key: Key) -> Value in literalValue(for: key, in: entries) }
   }
 }
 
@@ -99,4 +96,15 @@ extension Map where Value: Hashable {
   public func hash(into hasher: inout Hasher) {
     for value in values { hasher.combine(value) }
   }
+}
+
+/// The value that the literal of a map or a table gives to a key.
+@inlinable
+func literalValue<Key: Finite, Value: ExpressibleByNilLiteral>(for key: Key, in entries: [(Key, Value)]) -> Value {
+  var found: Value? = .none
+  for entry in entries where entry.0.ordinal == key.ordinal {
+    if case .some = found { specificationFailure("a map literal contains a duplicate key") }
+    found = .some(entry.1)
+  }
+  return found ?? Value(nilLiteral: ())
 }

@@ -1,8 +1,8 @@
-import DistCheckKernel
-
 // The operations of Swift's `Dictionary`. They are disfavoured overloads, so that a specification's own extension with the
 // same name keeps its meaning. The views are emitted into the client, because Swift 6.3 otherwise crashes on a key path
 // to them, such as `each: \.map.keys`.
+//
+// Map+Spellings.swift has the same declarations, and explains why they are repeated.
 
 extension Table {
   /// All values of the key type, including keys whose value is nil.
@@ -82,14 +82,7 @@ extension Table where Value: ExpressibleByNilLiteral {
   /// Creates a map of optionals from a literal such as `[:]` or `[.red: 1]`. The other keys have the value nil.
   @inlinable @_disfavoredOverload
   public init(dictionaryLiteral entries: (Key, Value)...) {
-    self.init { (key: Key) -> Value in
-      var found: Value? = .none
-      for entry in entries where entry.0.ordinal == key.ordinal {
-        if case .some = found { specificationFailure("a map literal contains a duplicate key") }
-        found = .some(entry.1)
-      }
-      return found ?? Value(nilLiteral: ())
-    }
+    self.init { (key: Key) -> Value in literalValue(for: key, in: entries) }
   }
 }
 
