@@ -85,8 +85,9 @@ let package = Package(
       "Traces/Histories", uses: ["Graphs", "JSON", "Logs", "Runtime", "System", "XML"],
       resources: [.embedInCode("Reporting/Resources/history.css")]),
 
-    .module("Library/Participants", uses: ["Kernel"]),
-    .module("Library/Language", uses: ["CEngine", "Kernel", "Participants", "Runtime", "Symmetry", "System", "Temporal"]),
+    .module("Library/Participants", uses: ["Kernel", "Runtime"]),
+    .module(
+      "Library/Language", uses: ["CEngine", "Kernel", "Participants", "Runtime", "Symmetry", "System", "Temporal"]),
     .module("Library/Reporting", uses: ["JSON", "Kernel", "Runtime"]),
     .module("Library/Messages", uses: ["Cluster", "JSON", "Kernel", "Reporting"]),
     // Engine and Symbolic are not imported here, but specifications may import them.

@@ -70,17 +70,17 @@ import Testing
   }
 
   @Test func reductionsMustSuitTheModel() throws {
-    #expect(suggested(try mail { Always("prepared") { s in s.preparation <= 130 } }) == ["--any-messages", "--reduce"])
+    #expect(suggested(try mail { Always("prepared") { s in s.preparation <= 130 } }) == ["--any-messages"])
     // A search with any number of messages would have nothing to check, or could not check it.
-    #expect(suggested(try mail()) == ["--reduce"])
-    #expect(suggested(try mail { Always("few") { s in s.network.allSatisfy { _ in true } } }) == ["--reduce"])
+    #expect(suggested(try mail()).isEmpty)
+    #expect(suggested(try mail { Always("few") { s in s.network.allSatisfy { _ in true } } }).isEmpty)
     #expect(suggested(try chain(to: 3).lowered()).isEmpty)
   }
 
   @Test func reductionsMustSuitThePlan() throws {
-    let system = try mail()
+    let system = try mail { Always("prepared") { s in s.preparation <= 130 } }
     #expect(suggested(system) { $0.options.spillFolder = "disk" }.isEmpty)
-    #expect(suggested(system) { $0.options.storage = .full } == ["--reduce"])
+    #expect(suggested(system) { $0.options.threads = 2 } == ["--any-messages"])
     #expect(suggested(system) { $0.options.anyMessages = true }.isEmpty)
     #expect(suggested(system) { $0.circumstances = [.reductionRequested] }.isEmpty)
   }
@@ -90,8 +90,8 @@ import Testing
       EventuallyAlways("prepared") { s in s.preparation == 130 }
       Always("bounded") { s in s.preparation <= 130 }
     }
-    #expect(suggested(system) == ["--any-messages --safety", "--reduce --safety"])
-    #expect(suggested(system) { $0.options.checksLiveness = false } == ["--any-messages", "--reduce"])
+    #expect(suggested(system) == ["--any-messages --safety"])
+    #expect(suggested(system) { $0.options.checksLiveness = false } == ["--any-messages"])
   }
 
   @Test func symmetryIsSuggestedWhereItCanBeAdded() throws {

@@ -1,4 +1,3 @@
-import CDistCheckEngine
 import TestSupport
 import Testing
 
@@ -39,7 +38,7 @@ import Testing
     }
   }
 
-  /// Evaluating the terms as a circuit gives the same values. Each sample is one bit of the wires.
+  /// Evaluating the terms as a circuit gives the same values. Each sample is one bit of a node's word.
   private func checkCircuit(_ terms: Terms, _ pairs: [Pair], _ variables: [[UInt64]]) throws {
     let circuit = Circuit(inputCount: 64 * terms.variables.count)
     var blaster = BitBlaster(terms, circuit)
@@ -47,21 +46,20 @@ import Testing
       blaster.define(variable.term, as: (0..<terms.width(variable.term)).map { circuit.input(64 * number + $0) })
     }
     let bits = try pairs.map { try blaster.bits(of: $0.term) }
-    let outputs = Array(Set(bits.joined()))
-    let first = 1 + circuit.inputCount
-    let assignment = try #require(WireAssignment(circuit, outputs: outputs, firstOutput: first))
-    var wires = [UInt64](repeating: 0, count: assignment.wireCount * CE_WIRE_WORDS)
-    for number in terms.variables.indices {
-      let group = (1 + 64 * number) * CE_WIRE_WORDS
-      for (sample, values) in variables.enumerated() { wires[group + sample * CE_WIRE_WORDS] = values[number] }
-      wires.withUnsafeMutableBufferPointer { ce_transpose_wires($0.baseAddress! + group) }
+    var words = [UInt64](repeating: 0, count: circuit.gates.count)
+    for (sample, values) in variables.enumerated() {
+      for input in 0..<circuit.inputCount {
+        words[circuit.input(input).node] |= (values[input / 64] >> UInt64(input % 64) & 1) << UInt64(sample)
+      }
     }
-    ce_run_gates(assignment.gates, assignment.gates.count, &wires)
-    let words = Dictionary(
-      uniqueKeysWithValues: outputs.indices.map { (outputs[$0], wires[(first + $0) * CE_WIRE_WORDS]) })
+    func word(_ literal: Circuit.Literal) -> UInt64 { literal.isNegated ? ~words[literal.node] : words[literal.node] }
+    for node in circuit.cone(of: Array(bits.joined())) {
+      let gate = circuit.gates[node]
+      words[node] = word(gate.test) & word(gate.yes) | ~word(gate.test) & word(gate.no)
+    }
     for (pair, bits) in zip(pairs, bits) {
       let values = variables.indices.map { sample in
-        bits.reversed().reduce(0) { $0 << 1 | words[$1]! >> UInt64(sample) & 1 }
+        bits.reversed().reduce(0) { $0 << 1 | word($1) >> UInt64(sample) & 1 }
       }
       #expect(values == pair.values, "\(terms.node(pair.term))")
     }

@@ -173,8 +173,8 @@ extension ModelRun {
     }
 
     // A finding has its own place for the file and the line.
-    let location = "\(model.specification):" + (model.line.map { "\($0):" } ?? "")
-    let message = model.message.trimmingPrefix(location).drop { $0 == " " }
+    let location = "\(model.specification):" + (model.line.map { "\($0):" } ?? "") + " "
+    let message = model.message.trimmingPrefix(location)
     findings = [Finding(rule: "not-checked", message: String(message), line: model.line, trace: nil)]
   }
 

@@ -73,7 +73,8 @@ package final class GrowthProbe {
         if records == Self.neededRecords || isHuge {
           let field = GrowingField(in: system.layout, at: state, initial: initial)
           return Growth(
-            field: field.name, remark: remark(on: field, depth: depth), action: action, safeDepth: isHuge ? depth : 4 * depth)
+            field: field.name, remark: remark(on: field, depth: depth), action: action,
+            safeDepth: isHuge ? depth : 4 * depth)
         }
       }
       for step in scan.steps(from: state) {

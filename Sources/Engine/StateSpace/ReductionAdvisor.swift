@@ -17,7 +17,9 @@ package struct ReductionAdvisor {
 
   /// - Parameter allowsAnyMessages: Tries a search with any number of messages.
   package func suggestions(allowsAnyMessages: () -> Bool) -> [Suggestion] {
-    let hasRoles = system.layout.has { if case .line = $0 { true } else { $0 == .service } }
+    let hasRoles = system.layout.has { if case .line = $0 { true } else { false } }
+    // With a network, only the merging of calls is likely to help.
+    let mayBeReduced = system.layout.has { $0 == .service } || hasRoles && system.layout.networks.isEmpty
     let receives = system.actions.contains { $0.networkOffset != nil }
     var found: [Suggestion?] = []
 
@@ -32,7 +34,7 @@ package struct ReductionAdvisor {
     let isReduced =
       requestedFeatures.circumstances.contains(.reductionRequested) || requestedFeatures.wanted.contains(.mergedCalls)
     // The analysis cannot translate a computed `each:`.
-    if (receives || hasRoles) && !isReduced && !system.actions.contains(where: \.listsChoices) {
+    if mayBeReduced && !isReduced && !system.actions.contains(where: \.listsChoices) {
       found.append(suggest(SearchFeature.reductions, "explore independent steps in only one order"))
     }
     return found.compactMap(\.self)

@@ -64,7 +64,7 @@ extension InteractionFinder.Exchange {
       return letter
     }
 
-    self.init(process: process, isNamed: process != nil)
+    self.init(process: process)
     sent = step.sent.map(letter)
     for (position, message) in step.sent.enumerated() where process == nil {
       sent[position].message.sender = participants.sender(of: message)

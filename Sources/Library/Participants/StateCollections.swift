@@ -125,11 +125,3 @@ struct StateCollections {
     return found
   }
 }
-
-extension Value {
-  /// Nil unless the value is an array, a dictionary or a map.
-  var indexedEntries: [Entry]? {
-    if case .map(let entries) = self { return entries }
-    return asDictionary ?? asArray?.enumerated().map { Entry(key: .integer($0), value: $1) }
-  }
-}

@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckRuntime
 
 /// The steps of a trace, followed by the steps of some random walks.

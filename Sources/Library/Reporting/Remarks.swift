@@ -57,6 +57,8 @@ struct Remarks {
 
     if report.verdict == .holds, report.hasSkippedOrders {
       note("capacities were not checked: a step that would overflow a container waits instead")
+    }
+    if report.verdict == .holds {
       let title = "some branches were not compared with their formulas, because Z3 gave no answer"
       enumerate(report.unvalidatedParts, after: title)
     }

@@ -19,13 +19,14 @@ extension Report {
       case .inconclusive: InconclusiveHeadline(report: self).text
       }
     return
-      if expectation.isMet {
-        style.green(found) + (verdict == .holds || expectation.outcome.isEmpty ? "" : style.dim(" (as expected)"))
-      } else if verdict == .inconclusive {
-        style.yellow(found)
-      } else {
-        verdict == .holds ? found : style.red(found)
-      }
+      if expectation.isMet
+    {
+      style.green(found) + (verdict == .holds || expectation.outcome.isEmpty ? "" : style.dim(" (as expected)"))
+    } else if verdict == .inconclusive {
+      style.yellow(found)
+    } else {
+      verdict == .holds ? found : style.red(found)
+    }
   }
 
   private var holds: String { hasAnyMessages ? "holds for any number of messages" : "holds" }

@@ -365,7 +365,9 @@ extension Report {
   /// one with the shortest counterexample.
   public var violatedProperty: Property? {
     let violated = properties.filter { $0.verdict == .violated }
-    func isExpected(_ property: Property) -> Bool { expectation.expectsViolation(of: property.name, kind: property.kind) }
+    func isExpected(_ property: Property) -> Bool {
+      expectation.expectsViolation(of: property.name, kind: property.kind)
+    }
     func length(_ property: Property) -> Int { property.trace?.length ?? Int.max }
     return violated.first(where: isExpected) ?? violated.min { length($0) < length($1) }
   }

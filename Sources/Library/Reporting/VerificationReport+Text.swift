@@ -35,13 +35,13 @@ extension VerificationReport {
   package func outcome(_ style: Style) -> String {
     func at(_ place: Place?) -> String? { place?.text(withFile: logs.count > 1) }
     return switch verdict {
-      case .accepted: style.green("accepted")
-      case .rejected: style.red("rejected at \(at(rejection?.place) ?? "its beginning")")
-      case .violated: style.red("violates \"\(broken?.property ?? "")\" at \(at(broken?.place) ?? "its beginning")")
-      case .inconclusive: style.yellow("inconclusive: \(reason)")
-      case .specificationError:
-        style.red("the specification fails at \(at(fault?.place) ?? ""): \(fault?.part ?? ""): \(fault?.message ?? "")")
-      }
+    case .accepted: style.green("accepted")
+    case .rejected: style.red("rejected at \(at(rejection?.place) ?? "its beginning")")
+    case .violated: style.red("violates \"\(broken?.property ?? "")\" at \(at(broken?.place) ?? "its beginning")")
+    case .inconclusive: style.yellow("inconclusive: \(reason)")
+    case .specificationError:
+      style.red("the specification fails at \(at(fault?.place) ?? ""): \(fault?.part ?? ""): \(fault?.message ?? "")")
+    }
   }
 
   private var reason: String {

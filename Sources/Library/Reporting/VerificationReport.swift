@@ -60,8 +60,11 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   public var ordering = Ordering()
   /// Sentences about assumptions, and about input that was left out or not understood.
   public var notes: [String] = []
-  /// The values of `--allow` with which the log would be accepted. The command turns them into a note.
+  /// The values of `--allow` with which the log would be accepted.
   package var unallowedGaps: [String] = []
+  package var optionsForGaps: String { unallowedGaps.map { "--allow \($0)" }.joined(separator: " ") }
+  /// The note that names those options. The command replaces it with a whole command line.
+  package var adviceOnGaps: String { "to accept the log anyway, pass \(optionsForGaps)" }
   /// The last events of the log, for the diagram that `--html` draws.
   package var timeline: [Moment] = []
 

@@ -3,7 +3,8 @@ import DistCheckKernel
 
 /// The dependencies of steps and the dead fields of a model, for a reduced search.
 package struct Reduction {
-  package var relation: StepRelation
+  /// Nil if the state has a network.
+  package var relation: StepRelation?
   package var deadFields: DeadFields
   /// Notes for the report, one for each part of the analysis that was abandoned.
   package var shortfalls: [String]
@@ -18,13 +19,19 @@ package struct Reduction {
     of system: TransitionSystem, _ program: ProgramCode, mayStopAnywhere: Bool, isStopped: @escaping () -> Bool
   ) throws(StepAnalysis.Obstacle) {
     var analysis = StepAnalysis(system, program, isStopped)
-    var dead = (fields: DeadFields(), shortfall: String?.none)
-    relation = try analysis.findRelation { translation throws(StepAnalysis.Obstacle) in
-      dead = try Self.deadFields(in: translation, mayStopAnywhere: mayStopAnywhere, isStopped)
-      return Set(dead.fields.all.flatMap(\.bytes))
-    }
+    let unvalidated = try analysis.validate()
+    let dead = try Self.deadFields(in: analysis.translation, mayStopAnywhere: mayStopAnywhere, isStopped)
     deadFields = dead.fields
-    shortfalls = analysis.shortfalls + [dead.shortfall].compactMap(\.self)
+    if !deadFields.isEmpty { deadFields.unvalidatedParts = unvalidated }
+
+    // All steps that receive from a network depend on each other, so too few steps could be postponed to gain time.
+    if system.layout.networks.isEmpty {
+      relation = try analysis.findRelation(unvalidated: unvalidated, deadBytes: Set(dead.fields.all.flatMap(\.bytes)))
+      shortfalls = analysis.shortfalls
+    } else {
+      shortfalls = ["no partial-order reduction, because the state has a network; give each receiver a Queue instead"]
+    }
+    shortfalls += [dead.shortfall].compactMap(\.self)
     hasSolver = analysis.translation.formulas.solver.isAvailable
   }
 

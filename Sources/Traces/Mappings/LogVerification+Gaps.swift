@@ -50,6 +50,7 @@ extension LogVerification {
     let open = kinds.withoutRepetitions.filter { !request.allowedGaps.contains($0) }
     guard report.verdict == .accepted, !open.isEmpty else { return report }
     report.unallowedGaps = open.map(\.rawValue)
+    report.notes.append(report.adviceOnGaps)
     return Self.inconclusive(report)
   }
 

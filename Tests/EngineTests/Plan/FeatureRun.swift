@@ -8,7 +8,7 @@ import TestSupport
 
 /// A search of `Climbers` with a given set of features.
 ///
-/// The command gets the tracing, the guard filter and the analyses of `--reduce` from the compiler's output, which a
+/// The command gets the tracing and the analyses of `--reduce` from the compiler's output, which a
 /// test in this process does not have. So they are written by hand here. The random tests of the executable cover the
 /// analyses themselves.
 struct FeatureRun: Hashable {

@@ -21,7 +21,9 @@ import Testing
     let first = try await report("--model lazy --reduce --analyze-first")
     #expect(first["distinctStates"] as? Int == tidy)
     #expect(first["deadFields"] as? [String] == ["value"] && first["deadMessages"] as? [String] == [])
-    // The second run uses the cached analysis, whose trial showed that no steps can be postponed.
+    // The second run uses the cached analysis, whose trial showed that the reset is worthwhile.
+    let notes = first["reductionNotes"] as? [String] ?? []
+    #expect(notes.contains { $0.hasPrefix("no partial-order reduction, because the state has a network") })
     let second = try await report("--model lazy --reduce")
     #expect(second["distinctStates"] as? Int == tidy)
     #expect(second["reductions"] as? [String] == ["dead-fields"])

@@ -21,7 +21,8 @@ package struct CompiledLibrary: Sendable {
     [
       "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Flat", "Formulas", "Graphs", "JSON",
       "Kernel",
-      "Language", "Logs", "Mappings", "Markov", "Messages", "Participants", "Proofs", "Prover", "Reductions", "Reporting", "Runtime",
+      "Language", "Logs", "Mappings", "Markov", "Messages", "Participants", "Proofs", "Prover", "Reductions",
+      "Reporting", "Runtime",
       "Saturation", "Scenarios", "Search", "Simulation", "StateSpace", "Swift", "Symbolic", "Symmetry", "System",
       "Tables",
       "Temporal",

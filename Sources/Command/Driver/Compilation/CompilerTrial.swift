@@ -173,7 +173,7 @@ package struct CompilerTrial: Sendable {
     }
 
     let reductions = try await report("--reduce", "--analyze-first")["reductions"].array
-    if !reductions.contains("partial-order") { failing.append(.translation) }
+    if !reductions.contains("dead-fields") { failing.append(.translation) }
     return Set(failing)
   }
 

@@ -79,7 +79,8 @@ struct IsolatedStatements {
 
       // In a guard, `=` is more often a typo for `==` than an assignment.
       let rank = message.hasPrefix("cannot assign to") ? 1 : 0
-      errors.append(((row, rank, origin.column, message), "\(location): error: \(message)\n\(excerpt)\(note ?? "")\n", isStray))
+      errors.append(
+        ((row, rank, origin.column, message), "\(location): error: \(message)\n\(excerpt)\(note ?? "")\n", isStray))
     }
     // A statement also seems to be out of place if the program around it has an error.
     return errors.filter { !(hasCause && $0.isStray) }.sorted { $0.key < $1.key }.map(\.text).joined()

@@ -89,7 +89,7 @@ package struct SpecificationFile: Sendable {
       guard let directive else {
         throw CommandError(
           .notASpecification, in: source.path, line: index + 1,
- "write // distcheck: with FILE.swift, or continued in FILE.swift")
+          "write // distcheck: with FILE.swift, or continued in FILE.swift")
       }
 
       let named = String(directive.path.hasPrefix("/") ? directive.path : folder + directive.path)

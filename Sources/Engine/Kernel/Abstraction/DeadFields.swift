@@ -1,6 +1,8 @@
 /// The dead fields, which a reduced search resets in the states that it stores.
 package struct DeadFields: Codable, Sendable {
   package var all: [DeadField]
+  /// The actions and properties whose formulas were not compared with the compiled code on every branch.
+  package var unvalidatedParts: [String] = []
 
   package init(_ all: [DeadField] = []) { self.all = all }
 

@@ -1,6 +1,6 @@
 // Variations of values, such as a set with one element more or fewer, for finding out what a predicate depends on.
 extension Layout {
-  var hasElements: Bool {
+  package var hasElements: Bool {
     if let pooled { return pooled.form == .set }
     return switch kind {
     case .subset: true
@@ -15,7 +15,7 @@ extension Layout {
     hasElements ? value.withUnsafeBytes { self.value(at: $0.baseAddress!).elements.count } : 0
   }
 
-  func removing(_ index: Int, from value: [UInt8]) -> [UInt8] {
+  package func removing(_ index: Int, from value: [UInt8]) -> [UInt8] {
     var value = value
     value.withUnsafeMutableBytes { remove(index, at: $0.baseAddress!) }
     return value

@@ -93,7 +93,7 @@ package struct MessageAddresses {
 }
 
 extension MessageAddresses {
-  func ends(of message: Value) -> (from: Value?, to: Value?) {
+  package func ends(of message: Value) -> (from: Value?, to: Value?) {
     if case .packet(let from, let to, _) = message { return (from, to) }
     for form in forms where form.hasAddress {
       guard let fields = Self.addressedFields(of: message, cases: form.cases[...]) else { continue }

@@ -26,6 +26,12 @@ extension Value {
     if case .variant(Self.dictionaryName, .map(let entries)) = self { entries } else { nil }
   }
 
+  /// Nil unless the value is an array, a dictionary or a map.
+  package var indexedEntries: [Entry]? {
+    if case .map(let entries) = self { return entries }
+    return asDictionary ?? asArray?.enumerated().map { Entry(key: .integer($0), value: $1) }
+  }
+
   package var asDouble: Double? {
     if case .variant(Self.doubleName, .name(let text)) = self { Double(text) } else { nil }
   }

@@ -3,25 +3,31 @@
 /// Processes are identities that have entries in maps, or that packets are addressed to. Identities count as data
 /// instead if their kind says so, or if they occur as action parameters but always after another identity.
 package struct InteractionFinder {
-  struct Letter {
-    var value: Value
-    var message: Interaction.Message
+  package struct Letter {
+    package var value: Value
+    package var message: Interaction.Message
     var canBeReceived = true
     /// Whether the message is still on the network after the step that receives it.
-    var stays = false
+    package var stays = false
     /// Whether the step received this message and sent it again, which makes it the newest message.
     var isPutBack: Bool = false
     var connection: [Int]?
     /// A number that identifies the message's network, if that is known.
-    var network: Int?
+    package var network: Int?
     /// The participant that a message without an address is meant for.
-    var expectedReceiver: String?
+    package var expectedReceiver: String?
     /// The number of copies on that network just before this one is removed.
-    var copies: Int = 0
+    package var copies: Int = 0
     /// The number of identical, older messages on the same connection that this message overtakes.
     var olderCopies: Int = 0
 
-    var isUnaddressed: Bool { canBeReceived && message.sender == nil && message.receiver == nil }
+    package init(value: Value, message: Interaction.Message, canBeReceived: Bool = true) {
+      self.value = value
+      self.message = message
+      self.canBeReceived = canBeReceived
+    }
+
+    package var isUnaddressed: Bool { canBeReceived && message.sender == nil && message.receiver == nil }
 
     func isCopy(of other: Letter) -> Bool {
       value == other.value && (network == nil || other.network == nil || network == other.network)
@@ -42,16 +48,21 @@ package struct InteractionFinder {
   }
 
   /// The process and the messages of one step, as far as they are known without the rest of the trace.
-  struct Exchange {
-    var process: String?
+  package struct Exchange {
+    package var process: String?
     /// Whether the specification or the arguments name the process. If not, the process is inferred from the map entry
     /// that changed.
-    var isNamed = false
-    var sent: [Letter] = []
-    var received: [Letter] = []
-    var dropped: [Letter] = []
+    package var isNamed = false
+    package var sent: [Letter] = []
+    package var received: [Letter] = []
+    package var dropped: [Letter] = []
     /// Whether the step only adds a copy of the message in `received`.
-    var duplicates: Bool = false
+    package var duplicates: Bool = false
+
+    package init(process: String? = nil) {
+      self.process = process
+      isNamed = process != nil
+    }
   }
 
   private typealias Part = (layout: Layout, offset: Int, before: Value, after: Value)
@@ -96,7 +107,7 @@ package struct InteractionFinder {
     }
   }
 
-  func processes(in value: Value) -> [String] {
+  package func processes(in value: Value) -> [String] {
     switch value {
     case .identity:
       let isProcess = processes.contains {

@@ -16,7 +16,7 @@ public struct Trace {
     package var actor: String?
     package var receivedMessage: Value?
     package var isTick = false
-    var takesMessage = false
+    package var takesMessage = false
     var receivedOffset: Int?
     var envelopesBefore: [ServiceMessage] = []
     var envelopesAfter: [ServiceMessage] = []
@@ -132,7 +132,7 @@ extension Trace {
 }
 
 extension Trace.Step {
-  init(_ choice: Path.Choice, in state: [UInt64], of system: TransitionSystem) {
+  package init(_ choice: Path.Choice, in state: [UInt64], of system: TransitionSystem) {
     let action = system.actions[choice.action]
     let ordinal = choice.ordinal
     self.init(

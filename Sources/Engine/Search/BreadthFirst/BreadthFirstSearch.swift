@@ -315,7 +315,9 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  private var blockSize: Int { tables == nil ? thresholds.sources : min(4 * thresholds.sources, Int(CE_DESCENT_SOURCES)) }
+  private var blockSize: Int {
+    tables == nil ? thresholds.sources : min(4 * thresholds.sources, Int(CE_DESCENT_SOURCES))
+  }
 
   /// Returns the next segment of the level, with as many states as fit in memory.
   private func loadSegment() -> [FrontierRun]? {

@@ -291,7 +291,8 @@ struct CheckTask: ModelTask {
     report.markov = markov
     for index in report.quantities.indices where markov != nil { report.quantities[index].notes = system.rateNotes }
     report.reductionNotes = reductionNotes
-    report.unvalidatedParts = system.reductions.relation?.unvalidatedParts ?? []
+    report.unvalidatedParts =
+      system.reductions.relation?.unvalidatedParts ?? system.reductions.deadFields.unvalidatedParts
     if let code = request.coverageCode, system.isTranslatable, isOver, result.fault == nil, result.verdict != .violated
     {
       report.conditions = conditionCoverage(system, code: code)

@@ -27,7 +27,7 @@ struct ReductionTask: ModelTask {
     var result = system
     if analysis.summary.leavesOutSteps || !onlyIfWorthwhile {
       result.reductions.relation =
-        system.faultLimits == nil ? analysis.relation : analysis.relation.sharingBudget(of: system)
+        system.faultLimits == nil ? analysis.relation : analysis.relation?.sharingBudget(of: system)
     }
     if analysis.summary.leavesOutValues || !onlyIfWorthwhile { result.reductions.deadFields = analysis.deadFields }
     return (result, analysis.summary.shortfalls)
@@ -39,7 +39,7 @@ struct ReductionTask: ModelTask {
     let reduction = try reduction(of: system)
     let trial = ReductionTrial(system)
     let summary = ReductionSummary(
-      leavesOutSteps: trial.pays(reduction.relation), leavesOutValues: trial.pays(reduction.deadFields),
+      leavesOutSteps: reduction.relation.map(trial.pays) ?? false, leavesOutValues: trial.pays(reduction.deadFields),
       shortfalls: reduction.shortfalls, isFinal: reduction.hasSolver)
     let stored = StoredReduction(summary: summary, relation: reduction.relation, deadFields: reduction.deadFields)
     // The search goes on even if the cache cannot be written.
@@ -78,9 +78,9 @@ extension StepRelation {
       let end = number + 1 < actions.count ? actions[number + 1].first : count
       for step in actions[number].first..<end {
         faults.insert(step)
-        // Whether a timeout counts as a fault depends on messages that the timeout's own code does not read. So assume
-        // that any step can enable or disable the timeout.
-        guard action.isFaulty != nil, action.fault != .duplication else { continue }
+        // Whether such a step counts as a fault can depend on values that its own code does not read. So assume that
+        // any step can enable or disable it.
+        guard action.isFaulty != nil else { continue }
         result.enablers[step] = Steps(of: count, all: true)
         result.conflicts[step] = result.enablers[step]
         for other in 0..<count { result.conflicts[other].insert(step) }

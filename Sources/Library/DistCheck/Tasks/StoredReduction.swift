@@ -8,11 +8,11 @@ import DistCheckSystem
 /// checksum. Only the build that wrote the file reads it.
 struct StoredReduction {
   var summary: ReductionSummary
-  var relation: StepRelation
+  var relation: StepRelation?
   var deadFields: DeadFields
 
   private struct Content: Codable {
-    var relation: StepRelation.Stored
+    var relation: StepRelation.Stored?
     var deadFields: DeadFields
   }
 
@@ -22,7 +22,7 @@ struct StoredReduction {
 
   /// Writes the file atomically, so that a concurrent command finds either all of it or nothing.
   func write(to path: String, for system: TransitionSystem) throws {
-    let content = Content(relation: StepRelation.Stored(relation), deadFields: deadFields)
+    let content = Content(relation: relation.map { StepRelation.Stored($0) }, deadFields: deadFields)
     let lines = try [JSON(encoding: summary), JSON(encoding: content)].map(\.description)
     let draft = WholeFile.draftName(for: path)
     defer { unlink(draft) }
@@ -41,6 +41,6 @@ extension StoredReduction {
       let summary = try? JSON(parsing: lines[0])?.decoded(as: ReductionSummary.self),
       let content = try? JSON(parsing: lines[1])?.decoded(as: Content.self)
     else { return nil }
-    self.init(summary: summary, relation: StepRelation(content.relation), deadFields: content.deadFields)
+    self.init(summary: summary, relation: content.relation.map { StepRelation($0) }, deadFields: content.deadFields)
   }
 }

@@ -142,7 +142,8 @@ extension Reflection {
       guard error.path.isEmpty, error.isOpaque, MetadataKind(of: type) != .tuple else {
         throw error
       }
-      throw LayoutError(error.reason + advice(on: field, canBeConstant: IdentityCoder.supports(field.type)), isOpaque: true)
+      throw LayoutError(
+        error.reason + advice(on: field, canBeConstant: IdentityCoder.supports(field.type)), isOpaque: true)
     }
   }
 

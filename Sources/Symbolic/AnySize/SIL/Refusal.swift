@@ -16,7 +16,10 @@ package struct Refusal: Error {
   /// The causes that have many refusals as their consequence.
   package enum Cause { case roles, unusableValue }
 
-  init(_ reason: String, at place: Place? = nil, quoting quote: String? = nil, endsSurvey: Bool = false, cause: Cause? = nil) {
+  init(
+    _ reason: String, at place: Place? = nil, quoting quote: String? = nil, endsSurvey: Bool = false,
+    cause: Cause? = nil
+  ) {
     self.reason = reason
     self.place = place
     self.quote = quote

@@ -45,7 +45,7 @@ struct SystemCircuit {
       }
     }
 
-    let variables = formulas.state.variables + other.variables
+    let variables = Array(formulas.state.variables) + other.variables
     circuit = Circuit(inputCount: variables.reduce(0) { $0 + Self.bits(of: $1, terms).count })
     var blaster = BitBlaster(terms, circuit)
     define(variables, formulas, &blaster)

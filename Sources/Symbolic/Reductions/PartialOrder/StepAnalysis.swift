@@ -46,22 +46,21 @@ public struct StepAnalysis {
     of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) throws(Obstacle) -> StepRelation {
     var analysis = StepAnalysis(system, program, isStopped)
-    return try analysis.findRelation { _ in [] }
+    return try analysis.findRelation(unvalidated: try analysis.validate(), deadBytes: [])
   }
 
   /// Computes the dependency relation. A search chooses steps based on the states that it stores. It may have reset or
   /// replaced fields in those states, so they need not occur in any real execution. The relation must therefore hold
   /// for all values of those fields.
   ///
-  /// - Parameter deadBytes: Returns the bytes of the dead fields, given a validated translation.
-  mutating func findRelation(deadBytes: (TranslatedSystem) throws(Obstacle) -> Set<Int>) throws(Obstacle)
-    -> StepRelation
-  {
-    let unvalidated = try validate()
+  /// - Parameters:
+  ///   - unvalidated: The result of `validate`.
+  ///   - deadBytes: The bytes of the dead fields.
+  mutating func findRelation(unvalidated: [String], deadBytes: Set<Int>) throws(Obstacle) -> StepRelation {
     let replaced =
       system.reductions.abstractView == nil
       ? system.reductions.erasure?.resettableBytes ?? [] : Set(0..<system.layout.size)
-    try findUses(unknown: replaced.union(try deadBytes(translation)))
+    try findUses(unknown: replaced.union(deadBytes))
     relation.unvalidatedParts = unvalidated
 
     let count = min(5_000, 500 + 200_000 / max(1, steps.count))
@@ -117,7 +116,7 @@ public struct StepAnalysis {
   private var stepSet: StepRelation.Steps { StepRelation.Steps(of: steps.count) }
 
   /// Returns the parts whose branches could not all be compared with the compiled code.
-  private func validate() throws(Obstacle) -> [String] {
+  func validate() throws(Obstacle) -> [String] {
     let unvalidated: [String]
     do { unvalidated = try translation.validate(isStopped: isStopped) } catch {
       switch error {

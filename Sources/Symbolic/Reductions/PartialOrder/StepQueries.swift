@@ -14,7 +14,7 @@ final class StepQueries {
   private var steps: [StepKey: Step?] = [:]
   private var claims: [Int: (Term, Term)?] = [:]
   private var answers: [TermShape: Bool] = [:]
-  private var budget: Int
+  private var budget: Int = StepQueries.maxQueries
   /// The number of further inconclusive queries to tolerate before giving up on the solver.
   private var remainingFailures = 3
   private var isExhausted: Bool { budget < 0 || remainingFailures <= 0 || isStopped() }
@@ -22,7 +22,7 @@ final class StepQueries {
   private(set) var unanswered = 0
   /// The reason for the first unanswered query.
   private(set) var obstacle: String?
-  private let maxQueries: Int
+  private static let maxQueries: Int = 1_000
   /// In practice, even much smaller queries time out.
   private static let largestShape = 1 << 17
 
@@ -44,10 +44,6 @@ final class StepQueries {
     guard formulas.solver.isAvailable else { return nil }
     self.formulas = formulas
     self.isStopped = isStopped
-    // Allow fewer queries if the model has a network. All its receive steps depend on each other, so further queries
-    // would rarely improve the reduction.
-    maxQueries = formulas.system.layout.networks.isEmpty ? 1_000 : 50
-    budget = maxQueries
     afterFirst = formulas.newState(named: "first")
     afterSecond = formulas.newState(named: "second")
     afterBoth = formulas.newState(named: "both")
@@ -136,7 +132,7 @@ final class StepQueries {
     }
     if let known = answers[shape] { return known }
     budget -= 1
-    if isExhausted { return giveUp("the limit of \(maxQueries) SMT queries was reached") }
+    if isExhausted { return giveUp("the limit of \(Self.maxQueries) SMT queries was reached") }
     guard let answer = formulas.solver.check(term).isPossible else {
       remainingFailures -= 1
       return giveUp("Z3 timed out")

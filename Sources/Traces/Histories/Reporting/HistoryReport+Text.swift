@@ -67,7 +67,8 @@ extension HistoryReport {
     switch summary {
     case .empty: return style(.doubtful, "has no operations, so there is nothing to check")
     case .holds: return style(.good, conclusion)
-    case .violated: return style(isSelective || findings.holding.isEmpty && !findings.undecided.isEmpty ? .bad : .name, conclusion)
+    case .violated:
+      return style(isSelective || findings.holding.isEmpty && !findings.undecided.isEmpty ? .bad : .name, conclusion)
     case .inconclusive: return style(.doubtful, conclusion)
     }
   }

@@ -95,7 +95,9 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       """)
   var anyMessages: Bool = false
 
-  @Option(help: ArgumentHelp("Has no effect. It is accepted so that older scripts work.", valueName: "when", visibility: .hidden))
+  @Option(
+    help: ArgumentHelp(
+      "Has no effect. It is accepted so that older scripts work.", valueName: "when", visibility: .hidden))
   var sieve: ShortcutUse?
 
   @Option(

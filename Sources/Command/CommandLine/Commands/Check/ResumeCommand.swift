@@ -27,7 +27,9 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     help: ArgumentHelp("When to use the transition cache. (default: auto)", valueName: "when", visibility: .hidden))
   var tables: ShortcutUse?
 
-  @Option(help: ArgumentHelp("Has no effect. It is accepted so that older scripts work.", valueName: "when", visibility: .hidden))
+  @Option(
+    help: ArgumentHelp(
+      "Has no effect. It is accepted so that older scripts work.", valueName: "when", visibility: .hidden))
   var sieve: ShortcutUse?
 
   @Flag(

@@ -28,7 +28,7 @@ struct FileVerification {
       }
     await explainGuards(in: &report, programs, subject, log)
     report = runner.companions.resolved(report)
-    if !report.unallowedGaps.isEmpty { report.notes.append(Self.advice(allowing: report.unallowedGaps)) }
+    report.notes.replace([report.adviceOnGaps], with: [Self.advice(adding: report.optionsForGaps)])
 
     if sum != nil {
       sum?.add(report)
@@ -229,9 +229,9 @@ struct FileVerification {
   }
 
   /// A note with the complete command that accepts the log despite the gaps in what was verified.
-  private static func advice(allowing gaps: [String]) -> String {
+  private static func advice(adding options: String) -> String {
     var words = CommandLine.arguments.dropFirst().map(\.shellWord)
-    words.insert(contentsOf: gaps.map { "--allow \($0)" }, at: words.firstIndex(of: "--") ?? words.endIndex)
+    words.insert(options, at: words.firstIndex(of: "--") ?? words.endIndex)
     return "to accept the log anyway, run: distcheck " + words.joined(separator: " ")
   }
 
