@@ -230,33 +230,28 @@ let coldModules: Set<String> = [
   "AnySize", "CommandLine", "Driving", "Explanations", "Exports", "Messages", "Prover", "Reporting", "Scenarios",
 ]
 
-/// The flags that make a debug build compile a module as a whole, which is less work than compiling it in batches.
+// A flag that only saves time has to save at least 5%. The shares below are of the processor time for compiling Kernel
+// in a debug build.
+
+/// Compiling a module as a whole, instead of in batches, saves 25%.
 let wholeModuleFlags: [String] = [
   "-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo",
 ]
 
-/// These turn off the compiler's checks of its own work, which take 7% of a debug build.
+/// The compiler's checks of its own work take 8%.
 let omittedChecks: [String] = [
   "-disable-llvm-verify", "-sil-verify-none", "-disable-experimental-parser-round-trip", "-disable-llvm-value-names",
 ]
 
-/// These passes of Swift's optimiser take a tenth of a build, and LLVM does their work again.
-let omittedPasses: [String] = ["mandatory-redundant-load-elimination", "loop-invariant-code-motion", "bcopts"]
-
 /// The private flags, which only shorten the build.
 func timeSavers(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
-  let passes: [String] = omittedPasses + (checksAccesses ? [] : ["send-non-sendable"])
+  // LLVM repeats the work of the first pass (7%). The second looks for data races (6%), which CI still does.
+  let passes: [String] = ["mandatory-redundant-load-elimination"] + (checksAccesses ? [] : ["send-non-sendable"])
   let flags: [String] =
     omittedChecks.flatMap { ["-Xfrontend", $0] } + passes.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
-  // Debug information would take 15% of a debug build.
-  var debug: [String] = ["-Xfrontend", "-gnone", "-index-ignore-system-modules", "-index-ignore-clang-modules"]
-
-  // Each batch of files reads its whole module again, so the batches are large.
-  let isWhole = !isIncremental && target.type != .executable
-  debug += isWhole ? wholeModuleFlags : ["-driver-batch-size-limit", "200"]
-  // Generating the code in one piece is less work. But these modules finish last, when the other cores are idle.
-  let isLast: Bool = target.shortName == "CommandLine" || target.shortName == "EngineTests"
-  if isWhole && !isLast { debug += ["-Xfrontend", "-enable-single-module-llvm-emission"] }
+  let isWhole: Bool = !isIncremental && target.type != .executable
+  // Debug information takes 11%.
+  let debug: [String] = ["-Xfrontend", "-gnone"] + (isWhole ? wholeModuleFlags : [])
 
   var settings: [SwiftSetting] = [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))]
   // The package manager asks for an incremental build, and the compiler remarks on each whole module that it cannot do
@@ -272,13 +267,13 @@ func timeSavers(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
 func swiftSettings(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
   let name = target.shortName
   var flags: [String] = []
-  var debug: [String] = checksAccesses ? [] : ["-enforce-exclusivity=unchecked"]
+  // The search of `swift run` would otherwise check nearly every access to a worker's fields.
+  let debug: [String] = checksAccesses ? [] : ["-enforce-exclusivity=unchecked"]
 
   if hotModules.contains(name) { flags.append("-O") }
   // An evaluation error jumps out of these modules. With exclusivity checks, that would leave an access open.
   if name == "Saturation" || name == "Tables" { flags.append("-enforce-exclusivity=unchecked") }
   if coldModules.contains(name) || target.name == "DistCheck" { flags.append("-Onone") }
-  if name == "Search" { debug += ["-assert-config", "Debug"] }
 
   return [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))]
     + (usesPrivateFlags ? timeSavers(of: target, checksAccesses: checksAccesses) : [])

@@ -15,8 +15,8 @@ for target in package.targets where !target.isC {
     settings.append(.unsafeFlags(["-O", "-DOPTIMIZED"], .when(configuration: .debug)))
   }
 
-  // These modules are optimised in every build, so their assertions would otherwise never run.
-  if hotModules.contains(target.shortName) {
+  // These modules are optimised, so their assertions would otherwise never run.
+  if hotModules.contains(target.shortName) || target.shortName == "Search" {
     settings.append(.unsafeFlags(["-assert-config", "Debug"], .when(configuration: .debug)))
   }
 

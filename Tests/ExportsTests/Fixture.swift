@@ -67,11 +67,11 @@ enum Fixture {
     for name in names {
       recorder.record(.checked(report(named: name), RunEvent.Context(values: [], isChosen: false)))
     }
-    recorder.record(
-      .notChecked(
-        RunEvent.NotChecked(
-          specification: "odd <file>.swift", model: nil, constants: [], values: [], exitCode: 65,
-          message: "odd <file>.swift:7: does not compile")))
+    var unchecked = RunEvent.NotChecked(
+      specification: "odd <file>.swift", model: nil, constants: [], values: [], exitCode: 65,
+      message: "odd <file>.swift:7: does not compile")
+    unchecked.line = 7
+    recorder.record(.notChecked(unchecked))
     return recorder.run
   }
 }
