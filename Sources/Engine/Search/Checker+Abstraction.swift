@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckStateSpace
 
 // These methods run searches on smaller, abstract states. An abstract state omits erased values (see `Erasure`) or dead
-// values, or represents all states that have the same view.
+// fields, or represents all states that have the same view.
 extension Checker {
   private static let erasurePrefix: String = "erasure="
 
@@ -142,8 +142,7 @@ extension Checker {
 
   /// Whether a short search with any number of messages checks every guarantee, and has no reason to refuse an action.
   private static func takesAnyMessages(_ system: TransitionSystem) -> Bool {
-    var checker = Checker(system, bounds: Bounds(maxStates: 20_000, timeout: .seconds(1)))
-    checker.system.findHiddenInputs = nil
+    var checker = Checker(system.withoutHiddenInputTest, bounds: Bounds(maxStates: 20_000, timeout: .seconds(1)))
     checker.options.threads = 1
     checker.options.checksLiveness = false
     checker.options.anyMessages = true

@@ -63,7 +63,7 @@ public struct Checker {
   public func check() -> CheckResult {
     // A check can start further searches, which need not repeat the test for hidden inputs.
     var checker = self
-    checker.system.findHiddenInputs = nil
+    checker.system = system.withoutHiddenInputTest
     let budget = SideBudget(timeout: bounds.timeout)
     var result = SystemThread.withLargeStack { checker.check(taking: nil) }
     if let test = system.findHiddenInputs { result.check(test, within: budget) }

@@ -19,8 +19,7 @@ import Testing
     }
     struct Job: Hashable {
       var id: Int
-      // The backticks hide this method from the scan that decides on the advice about Pod.
-      func `hash`(into hasher: inout Hasher) {}
+      func hash(into hasher: inout Hasher) {}
     }
 
     struct Hidden: Specification {

@@ -211,7 +211,7 @@ enum GeneratedSource {
       statements +=
         "; SpecificationProgram.declareHashTables(includingGlobal: \(variables.contains(where: \.hasGlobals)))"
     }
-    if file.mentions("func ==") && !file.mentions("hash(into") {
+    if file.mentions("func ==") && SourceHints.definesEqualityWithoutHash(file.sources.map(\.source)) {
       statements += "; SpecificationProgram.declareEqualityWithoutHash()"
     }
 

@@ -79,4 +79,33 @@ package enum SourceHints {
         + "add .symmetric() to a model, or pass --symmetry"
     }
   }
+
+  /// Whether some type has its own `==`, but leaves `hash(into:)` to the compiler. Such a type can be found in a set or
+  /// not, depending on the set's seed.
+  static func definesEqualityWithoutHash(_ sources: [String]) -> Bool {
+    var withEquality: Set<String> = []
+    var withHash: Set<String> = []
+    for code in sources.map({ SourceTokens($0) }) {
+      withEquality.formUnion(code.occurrences(of: "func", "=", "=").map(code.type(declaring:)))
+      withHash.formUnion(code.occurrences(of: "func", "hash", "(", "into").map(code.type(declaring:)))
+    }
+    return !withEquality.isSubset(of: withHash)
+  }
+}
+
+extension SourceTokens {
+  /// The name of the type that declares the method at an index. For a global operator, this is the type of its first
+  /// parameter.
+  fileprivate func type(declaring index: Int) -> String {
+    let keywords: Set<String> = ["struct", "enum", "class", "extension"]
+    let before: Int? =
+      if let brace = braces(around: index).first {
+        (0..<brace).last { keywords.contains(self[$0]) }
+      } else {
+        tokens.indices[index...].first { self[$0] == ":" }
+      }
+    guard var name = before.map({ $0 + 1 }) else { return "" }
+    while self[name + 1] == "." { name += 2 }
+    return self[name]
+  }
 }

@@ -120,8 +120,7 @@ extension Hashable {
     var hashes = HashTable.Hashes(repeating: 0)
     var buckets = hashes
     let elements = table.keys.assumingMemoryBound(to: Self.self)
-    table.forEachBucket(isSet: isSet) { bucket, position in
-      guard position < count else { return }
+    table.forEachBucket(isSet: isSet, atMost: count) { bucket, position in
       buckets[position] = bucket
       hashes[position] = elements[bucket].hashValue
     }

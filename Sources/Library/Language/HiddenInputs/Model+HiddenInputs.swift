@@ -95,12 +95,3 @@ extension Model {
     }
   }
 }
-
-extension TransitionSystem {
-  /// The same system, for a search that should not end with the test for hidden inputs.
-  package var withoutHiddenInputTest: Self {
-    var system = self
-    system.findHiddenInputs = nil
-    return system
-  }
-}

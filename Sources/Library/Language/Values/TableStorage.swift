@@ -25,9 +25,9 @@ struct TableStorage {
 
   /// Calls the body with each occupied bucket, and with the number of such buckets before it.
   @inline(__always)
-  func forEachBucket(isSet: Bool, _ body: (_ bucket: Int, _ position: Int) -> Void) {
+  func forEachBucket(isSet: Bool, atMost limit: Int = .max, _ body: (_ bucket: Int, _ position: Int) -> Void) {
     let bitmap = bitmap(isSet: isSet)
-    let count = count
+    let count = min(count, limit)
     var position = 0
     var word = 0
     while position < count {
