@@ -6,7 +6,7 @@ import Testing
 
 @Suite(.timed) struct ArenaTests {
   /// Copying the elements for each new one would take gigabytes, and the arena has 32 MB.
-  @Test func loopsThatAddElementsAreLinear() {
+  @Test(.needs(.fullSize)) func loopsThatAddElementsAreLinear() {
     defer { ce_reset_arena() }
     let counts = unlessFailing {
       var array = FlatArray<Int>()

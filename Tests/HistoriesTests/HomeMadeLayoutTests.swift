@@ -140,7 +140,7 @@ import Testing
     #expect(answers.first == "holds" && answers.contains("violated"))
   }
 
-  @Test(arguments: [1, 2, 3]) func theFirstRecordsNeedNotBeTypical(sampleSize: Int) throws {
+  @Test(arguments: Scale.every(small: 3, of: [1, 2, 3])) func theFirstRecordsNeedNotBeTypical(sampleSize: Int) throws {
     let layout = Layout("\(Self.call), 'value': $w, 'got': $r, 'start': $s, 'end': $e")
     let load = (0..<300).map {
       Operation(client: 9, isWrite: true, key: "z", value: 1_000 + $0, start: 1_000 + 10 * $0)

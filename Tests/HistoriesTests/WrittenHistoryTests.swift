@@ -7,7 +7,7 @@ import Testing
 
 /// Writing a history to a file and reading it back must not change its verdict, whatever the values and the format.
 @Suite(.timed) struct WrittenHistoryTests {
-  @Test(.needs(.python)) func everyFormatKeepsTheVerdict() async throws {
+  @Test(.needs(.python, .fullSize)) func everyFormatKeepsTheVerdict() async throws {
     var generator = SplitMix64(seed: 1)
     let samples = (0..<Scale.size(40, nightly: 2_000)).map { _ in Sample(using: &generator) }
     let workspace = try Workspace()

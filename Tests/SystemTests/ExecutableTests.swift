@@ -47,7 +47,7 @@ import Testing
 
   /// ELF records the true size of each variable, so the same source for Linux gives the expected sizes.
   @Test(
-    .needs(.linux, .python(module: "ziglang"), .tool("llvm-nm")),
+    .needs(.fullSize, .linux, .python(module: "ziglang"), .tool("llvm-nm")),
     arguments: [("arm64", "aarch64", "-O"), ("arm64", "aarch64", "-Onone"), ("x86_64", "x86_64", "-O")])
   func theVariablesOfAMachOFile(architecture: String, zigName: String, level: String) async throws {
     let workspace = try Workspace()

@@ -19,7 +19,7 @@ import Testing
     #expect(result.distinctStates == 2 && result.generatedStates == 1 + 2 * instances, sourceLocation: sourceLocation)
   }
 
-  @Test func parameters() throws {
+  @Test(.needs(.fullSize)) func parameters() throws {
     try expect(1) {
       Action("guard") { s in
         s.total == 0

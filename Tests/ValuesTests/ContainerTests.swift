@@ -6,7 +6,9 @@ import Testing
 
 /// A container must be an ordinary value whatever its unused slots hold. `containers.swift` has the seeded comparison.
 @Suite(.timed) struct ContainerTests {
-  @Test(arguments: Containers.models.map(\.name)) func containersBehaveLikeArrays(name: String) throws {
+  @Test(arguments: Scale.every(small: 3, of: Containers.models.map(\.name))) func containersBehaveLikeArrays(
+    name: String
+  ) throws {
     let result = try check(try #require(Containers.models.first { $0.name == name }))
     #expect(result.holds, "\(result)")
     #expect(result.distinctStates == 1 + Containers.seeds * (Containers.steps + 1))

@@ -48,11 +48,11 @@ import Testing
     return thresholds
   }
 
-  @Test func agreesWithEveryOrder() throws {
+  @Test(.needs(.fullSize)) func agreesWithEveryOrder() throws {
     var verify = try ValueLogVerifier()
     let mapping = ShopLog(hidden: HiddenActions("Refuse", atMost: 1), order: .partial(skew: Double(Self.skew) + 0.5))
     var counts: [String: Int] = [:]
-    for seed in Scale.first(small: 12, ci: 40, of: 0..<1_000) {
+    for seed in Scale.first(40, of: 0..<1_000) {
       var random = SplitMix64(seed: seed)
       var events = PlainShop.run(length: 30, using: &random).filter { $0.step != "Refuse" }
       if seed % 2 == 1 { PlainShop.damage(&events, using: &random) }

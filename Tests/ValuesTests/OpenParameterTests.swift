@@ -33,7 +33,7 @@ import Testing
   }
 
   /// The set of ids passes the sizes from which it is looked up, stored in pieces and encoded by its differences.
-  @Test func aLargeSetOfIdsKeepsEveryOne() throws {
+  @Test(.needs(.fullSize)) func aLargeSetOfIdsKeepsEveryOne() throws {
     var random = SplitMix64(seed: 1)
     let events = PlainShop.run(length: 1_300, forgets: 0.02, using: &random)
     let forgotten = try #require(events.last { $0.step == "Forget" })

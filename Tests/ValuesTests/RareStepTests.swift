@@ -160,7 +160,7 @@ import Testing
   }
 
   /// The step reads the memory of the network directly, which the cache cannot see.
-  @Test func theStepCacheIsComparedOnARareStep() throws {
+  @Test(.needs(.fullSize)) func theStepCacheIsComparedOnARareStep() throws {
     struct State {
       var sum = 0
       var network = Network<64, Note>(.unordered)

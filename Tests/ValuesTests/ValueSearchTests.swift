@@ -170,7 +170,7 @@ import Testing
     #expect(remarks.map { $0.text.split(separator: " ")[2] } == ["head", "tail", "rests"])
   }
 
-  @Test func anErasedGhostArrayCanBeIndexed() throws {
+  @Test(.needs(.fullSize)) func anErasedGhostArrayCanBeIndexed() throws {
     struct State {
       var isOn = false
       @Ghost var counts = [0, 0]
