@@ -28,6 +28,8 @@ package struct Reduction {
     if system.layout.networks.isEmpty {
       relation = try analysis.findRelation(unvalidated: unvalidated, deadBytes: Set(dead.fields.all.flatMap(\.bytes)))
       shortfalls = analysis.shortfalls
+    } else if system.layout.has({ $0 == .service }) {
+      shortfalls = ["no partial-order reduction, because the program has calls; only the merging of calls can help it"]
     } else {
       shortfalls = ["no partial-order reduction, because the state has a network; give each receiver a Queue instead"]
     }

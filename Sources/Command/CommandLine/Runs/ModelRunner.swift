@@ -256,7 +256,10 @@ struct ModelRunner: Sendable {
     if located.line == nil { located = fault }
     located.origin = nil
     located.file = located.file.map { $0.hasPrefix("/") ? Symbolizer.shortened($0) : $0 }
-    located.message += UnboundedNetworks.advice(forFull: fault.capacityOfFullNetwork, in: file)
+    let advice = UnboundedNetworks.advice(forFull: fault.capacityOfFullNetwork, in: file)
+    located.message += advice
+    // The type of an `UnboundedNetwork` has no capacity that a hint could raise.
+    if !advice.isEmpty { located.capacityError = nil }
     return located
   }
 

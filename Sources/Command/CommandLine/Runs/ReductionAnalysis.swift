@@ -90,7 +90,7 @@ struct ReductionAnalysis: Sendable {
 
   private static func notes(on analysis: Result<ReductionSummary, CommandError>?, _ plan: SearchPlan) -> [String] {
     switch analysis {
-    case nil: ["the search finished before the analysis did; pass --analyze-first to wait for the analysis"]
+    case nil: ["the search ended before the analysis did; pass --analyze-first to wait for it, which can take minutes"]
     case .failure(let error)?: ["not applied: \(error.reason.replacing("--reduce: ", with: ""))"]
     case .success(let summary)?:
       [

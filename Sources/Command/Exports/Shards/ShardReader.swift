@@ -158,7 +158,7 @@ extension ShardReader.Result {
     } else if let report = SimulationReport(json) {
       event = .simulated(report, context)
     } else if let report = Report(json) {
-      event = .checked(report, context)
+      event = .checked(report.migrated, context)
     } else {
       return nil
     }

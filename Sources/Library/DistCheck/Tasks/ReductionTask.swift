@@ -62,7 +62,11 @@ struct ReductionTask: ModelTask {
           "--reduce: \(part)\(line.map { " (line \($0))" } ?? "") cannot be translated into a formula: \(reason)")
       case .disagreement(let flaw):
         throw .internalError("--reduce: the formulas disagree with the compiled code: \(flaw)")
-      case .stopped: throw .stopped
+      case .stopped where ce_interrupted(): throw .stopped
+      case .stopped:
+        throw .specification(
+          .inconclusive, "the analysis for --reduce was stopped by --timeout; allow more time, or drop --analyze-first",
+          model: model)
       }
     }
   }

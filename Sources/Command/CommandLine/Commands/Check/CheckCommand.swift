@@ -73,9 +73,9 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   @Flag(
     help: """
-      Use partial-order reduction: explore independent steps in only one order, and reset fields that can no longer \
-      matter. In a program with calls, merge the steps that nothing else can observe. This explores fewer states \
-      and gives the same verdict, except that it may miss an exceeded capacity.
+      Use partial-order reduction (unless the state has a Network), and reset fields that can no longer matter. In a \
+      program with calls, merge the steps that nothing else can observe. This explores fewer states and gives the \
+      same verdict, except that it may miss an exceeded capacity. See distcheck help reduction for its limits.
       """
   )
   var reduce = false
@@ -84,7 +84,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     help: ArgumentHelp(
       """
       With --reduce, wait for the specification to be analysed, instead of starting an unreduced search in the \
-      meantime. A program with calls then gets partial-order reduction instead of merged steps.
+      meantime. The analysis counts towards --timeout. This option turns off the merging of calls.
       """, visibility: .hidden))
   var analyzeFirst = false
 

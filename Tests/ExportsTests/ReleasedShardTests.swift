@@ -1,0 +1,28 @@
+import DistCheckExports
+import DistCheckKernel
+import TestSupport
+import Testing
+
+@testable import DistCheckReporting
+
+/// Shards of releases up to 0.4.3 lack the keys `stoppedForGrowth` and `disabledStep`.
+@Suite(.timed) struct ReleasedShardTests {
+  @Test func aSearchThatStoppedForGrowthSaysSo() {
+    var report = Report()
+    report.stopReason = .maxDepth
+    #expect(report.migrated.reasonForNoVerdict == "stopped by --max-depth")
+
+    report.specificationRemarks = [
+      Report.Remark(text: "the search has stopped early (set --max-states to go further), because log seems to grow")
+    ]
+    #expect(report.migrated.reasonForNoVerdict == "stopped because a collection keeps growing")
+  }
+
+  @Test func aScenarioNamesItsDisabledStep() {
+    var report = Report()
+    report.verdict = .violated
+    report.scenario = Report.Scenario(steps: 1)
+    report.properties = [Report.Property(name: "step 2, Send(n1), is enabled", verdict: .violated)]
+    #expect(report.migrated.finding == "does not happen as written: step 2, Send(n1), is not enabled")
+  }
+}
