@@ -114,6 +114,7 @@ import Testing
       let outcome = try await workspace.run(arguments: ["burst.swift"] + options)
       #expect(outcome.code == 75 && outcome.output.contains("a network of capacity \(capacity) is full"), "\(options)")
       #expect(outcome.output.contains("-D networkCapacity=\(4 * capacity)"), "\(outcome.output)")
+      #expect(!outcome.output.contains("hint: raise the capacity"), "\(outcome.output)")
     }
 
     let outcome = try await workspace.run("burst.swift", "-D", "networkCapacity=0")
