@@ -345,6 +345,7 @@ import Testing
 
     var isEnabled: (State) -> Bool = { _ in true }
     var effect: (inout State) -> Void = { _ in }
+    var canSkip = false
 
     var initial: Initial<State> { State() }
     var actions: Actions<State> {
@@ -355,6 +356,11 @@ import Testing
         s.round += 1
       }
       Action("Lose", losing: \.network)
+      Action("Skip") { s in
+        canSkip && s.round == 1 && !s.network.contains(Note(number: 0))
+      } then: { s in
+        s.round = 3
+      }
       Action("Last") { s in
         s.round == 2 && isEnabled(s)
       } then: { s in
@@ -376,8 +382,9 @@ import Testing
   }
 
   /// Every subset of the sent notes is possible in each round.
+  /// "Skip" reaches the last round first, because the sweep only takes its shortcut into a core that it already knows.
   @Test func aMessageThatAGuardHasWaitedForCanStillBeLost() throws {
-    let specification = LastStep(isEnabled: { $0.network.contains(LastStep.Note(number: 0)) })
+    let specification = LastStep(isEnabled: { $0.network.contains(LastStep.Note(number: 0)) }, canSkip: true)
     let result = check(try specification.lowered()) { _ in }
     #expect(result.facts.networkSets?.isUsed == true && result.distinctStates == 1 + 2 + 4 + 4)
   }
