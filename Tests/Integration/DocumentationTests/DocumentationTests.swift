@@ -171,8 +171,6 @@ private func lines(_ text: Substring) -> [String] {
     .replacing(/[\d,]+ steps\/s/, with: "RATE")
     .replacing(/"seconds":[^,\n]+/, with: "\"seconds\":TIME")
     .replacing(/"peakMemoryBytes":\d+/, with: "\"peakMemoryBytes\":MEMORY")
-    .replacing(/(?m)replay: (.*) \w+$/) { "replay: \($0.output.1) TOKEN" }
-    .replacing(/(?m)--replay \w+$/, with: "--replay TOKEN")
     .replacing(/\ +/, with: " ")
 
   var lines = stable.components(separatedBy: "\n").map { $0.trimmingCharacters(in: .whitespaces) }
