@@ -24,6 +24,7 @@ extension Fixture {
       var actions: Actions<State> {
         Action("Ask", for: Number.self) { s, _ in s.number < 3 && !s.hasAnswer } then: { s, value in
           s.number += 1
+          s.result = 0
           s.network.send(Answer(number: s.number, value: value))
         }
         Action("Receive", receiving: \\.network) { s, m in
