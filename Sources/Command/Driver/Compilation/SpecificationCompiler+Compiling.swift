@@ -42,7 +42,7 @@ extension SpecificationCompiler {
       // lld crashes on a full disk, for example. The default linker explains what is wrong.
       var fallback = self
       fallback.toolchain.usesLLD = false
-      return try await fallback.compile(build, main: main, in: work, &diagnostics)
+      return try await fallback.compile(build, main: main, texts: texts, in: work, &diagnostics)
     }
     try await checkCompiler(result, output: output)
 
@@ -57,7 +57,7 @@ extension SpecificationCompiler {
         // The file may be correct, and merely hard to type-check.
         var fallback = self
         fallback.limitsTypeChecker = false
-        return try await fallback.compile(build, main: main, in: work, &diagnostics)
+        return try await fallback.compile(build, main: main, texts: texts, in: work, &diagnostics)
       }
     }
 
@@ -78,7 +78,7 @@ extension SpecificationCompiler {
       if CompilerTrial.given != nil { throw CommandError(.internalError, "\(file.path): \(optimizer.path) failed") }
       var fallback = self
       fallback.toolchain.optimizer = nil
-      try await fallback.compile(build, main: main, in: work, &diagnostics)
+      try await fallback.compile(build, main: main, texts: texts, in: work, &diagnostics)
     }
   }
 

@@ -52,7 +52,7 @@ package indirect enum Shape {
     case .integer: self = .integer
     case .ordinal(let values): self.init(oneOf: values)
     case .enumeration(let enumeration):
-      let cases = enumeration.cases.map { (name: $0.name, payload: $0.payload.map { Shape($0) }) }
+      let cases = enumeration.cases.map { (name: $0.name, payload: $0.payload.map { Shape($0, inside: enclosing) }) }
       if enumeration.isOptional {
         let wrapped = cases.compactMap(\.payload).first ?? .text
         self = .optional(wrapped)

@@ -109,7 +109,7 @@ struct CompactProbe: NumberedProbe {
   ) {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: shape.width + 1) { packed in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: shape.nodeCount + 1) { memo in
-        for entry in entries where entry != 0 {
+        for entry in entries {
           body(entry) {
             var key = entry & KeyTable.keyMask
             load(&key, into: packed.baseAddress!, memo: memo.baseAddress!)

@@ -114,12 +114,12 @@ final class EventChannel: Sendable {
     send(.searched(event))
   }
 
-  /// Says that a search has finished, and that only the test for hidden inputs is left.
-  func showLastTest(after result: CheckResult) {
+  /// Says that a search has finished, and that only the tests for hidden inputs are left.
+  func showLastTests(after result: CheckResult) {
     var event = Event.SearchProgress(
       distinctStates: result.distinctStates, generatedStates: result.generatedStates, depth: result.depth, queued: 0,
       seconds: result.elapsed / .seconds(1), memory: result.peakMemory, property: nil,
-      activity: "testing other iteration orders")
+      activity: "testing for hidden inputs")
     event.isNearlyDone = true
     send(.searched(event))
   }

@@ -8,8 +8,10 @@ extension Target {
   ///
   /// Flat code is first compared with the reference, on which the test then runs.
   ///
-  /// - Parameter searched: The target's system, without reductions.
-  func hiddenInputs(in searched: TransitionSystem) -> HiddenInputs.Test {
+  /// - Parameters:
+  ///   - searched: The target's system, without reductions.
+  ///   - willTest: Called before the tests begin, if the model needs any.
+  func hiddenInputs(in searched: TransitionSystem, willTest: @escaping () -> Void = {}) -> HiddenInputs.Test {
     { scope, steps, budget in
       let reference = referenceSystem()
       let difference = reference.flatMap {
@@ -18,7 +20,7 @@ extension Target {
       let system = reference ?? searched
       var found = model.hiddenInputs(
         in: system, scope, steps, within: budget, declare: { try? program.mapped(subject).model },
-        flat: reference != nil && difference == nil ? searched : nil)
+        flat: reference != nil && difference == nil ? searched : nil, willTest: willTest)
       // A hidden input explains the difference, and would be reported for Swift's own collections too.
       if let difference, found.fault == nil { flatCode?.objection = "the rewritten \(difference) has other results" }
       if reference == nil { flatCode?.objection = "the model cannot be set up again" }

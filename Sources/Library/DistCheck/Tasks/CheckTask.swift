@@ -67,8 +67,8 @@ struct CheckTask: ModelTask {
       try quantities.writeMarkovModelFirst(to: file, plan)
     }
     var result = if let known = early?.result { known } else { try search(checker) }
-    if plain.hasPooledValues && result.holds { channel.showLastTest(after: result) }
-    result.check(target.hiddenInputs(in: plain), within: .current)
+    let test = target.hiddenInputs(in: plain) { [channel, result] in channel.showLastTests(after: result) }
+    result.check(test, within: .current)
     try target.requireFlatCodeToHold(after: result.fault)
     if target.flatCode != nil { result.facts.rewriting = .used }
     if result.isEngineFault, let message = result.fault?.fault.message {

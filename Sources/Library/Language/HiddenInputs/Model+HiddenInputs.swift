@@ -11,15 +11,17 @@ extension Model {
   ///   - declare: Evaluates this model's declaration again. Without it, the initialisers of constants are not tested.
   ///   - earlierUUIDs: The value of `ce_count_fixed_uuids` before the run.
   ///   - flat: The system with flat code, if it has agreed with this one.
+  ///   - willTest: Called before the tests begin, if the model needs any.
   package func hiddenInputs(
     in system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample? = nil,
     within budget: SideBudget = SideBudget(), stepLimit: Int? = nil, declare: (() -> Model?)? = nil,
-    earlierUUIDs: UInt64 = 0, flat: TransitionSystem? = nil
+    earlierUUIDs: UInt64 = 0, flat: TransitionSystem? = nil, willTest: () -> Void = {}
   ) -> HiddenInputs {
     let repeatsUUIDs = system.fixedInputs.contains(.fixedRandomNumbers) && ce_count_fixed_uuids() > earlierUUIDs
     let tests = tests(of: system, scope, steps)
     var found = HiddenInputs()
     if !tests.isEmpty {
+      willTest()
       let taken: TakenInstances? = if case .logged = scope { TakenInstances(steps, of: system) } else { nil }
       found = SystemThread.withLargeStack {
         ValueCache.current.whileComparingCopies {

@@ -116,10 +116,10 @@ indirect enum Shape {
       let member = Term.variable(sort)
       return [.bind(.set, member, try value.table.at([member]).term)]
     }
-    if case .log(let capacity, let entry) = self, let lastIndex = capacity.literal {
+    if case .log(let capacity, let entry) = self, let entryCount = capacity.literal {
       let log = try SymbolicLog(value)
       let cleared = try entry.clearedTerms()
-      let entries = try (1...lastIndex).map(Term.number).flatMap { index in
+      let entries = try (1..<entryCount + 1).map(Term.number).flatMap { index in
         Self.choose(try entry.terms(of: log[index]), if: log.has(index), else: cleared)
       }
       return [log.count] + entries
