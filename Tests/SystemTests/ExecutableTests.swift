@@ -5,19 +5,20 @@ import Testing
 
 /// Links executables for other platforms with Zig, and compares their symbols with the output of `llvm-nm`.
 @Suite(.timed) struct ExecutableTests {
+  /// Zig would take most of a minute to compile its runtime libraries.
+  static let link: String = "python3 -m ziglang build-exe -fno-compiler-rt -fno-ubsan-rt"
+
   /// Each case has a target, the address of the executable's headers, and the prefix of its symbol names.
   static let targets: [(String, UInt64, String)] = [
-    ("aarch64-macos", 0x1_0000_0000, "_"), ("aarch64-linux-gnu -fPIE -pie", 0x40, ""),
+    ("aarch64-macos", 0x1_0000_0000, "_"), ("aarch64-linux-none -fPIE -fentry=main", 0x40, ""),
   ]
 
-  @Test(
-    .needs(.python(module: "ziglang", isMandatoryInCI: false), .tool("llvm-nm")),
-    arguments: Scale.first(1, of: targets))
+  @Test(.needs(.python(module: "ziglang", isMandatoryInCI: false), .tool("llvm-nm")), arguments: targets)
   func symbols(target: String, headers: UInt64, prefix: String) async throws {
     let workspace = try Workspace()
     try workspace.write(
       "a.c", "static int hidden(int x) { return x; }\nint data = 1;\nint main() { return hidden(data); }\n")
-    let line = "python3 -m ziglang cc -O0 -g -fno-sanitize=all -target \(target) a.c -o a && llvm-nm --defined-only a"
+    let line = "\(Self.link) -fno-sanitize-c -fno-stack-protector -target \(target) a.c && llvm-nm --defined-only a"
     let listed = try await Outcome.of(URL(filePath: "/bin/sh"), ["-c", line], in: workspace.folder)
     try #require(listed.code == 0, "\(listed.errors)")
     let slide: UInt64 = 0x7000_0000
@@ -62,7 +63,7 @@ import Testing
     let macOS = try await output(
       of: """
         \(compile) -target \(architecture)-apple-macosx26.0 -o a.o &&
-        python3 -m ziglang build-exe -target \(zigName)-macos -fno-compiler-rt -fno-ubsan-rt -fallow-shlib-undefined a.o &&
+        \(Self.link) -target \(zigName)-macos -fallow-shlib-undefined a.o &&
         llvm-nm --defined-only a
         """)
 
