@@ -45,6 +45,21 @@ import Testing
     #expect(try GuidedExecution(of: JobBoard().lowered()).successors(matching: step).count == count)
   }
 
+  /// The type contains itself by way of an enum's payload, which must not make its shape infinite.
+  struct Folders: Specification {
+    enum Content: Hashable { case empty, folders([Folder]) }
+    struct Folder: Hashable { var content: Content }
+    struct State: Variables { var roots = [Folder(content: .folders([Folder(content: .empty)]))] }
+    var actions: Actions<State> { Action("Empty") { s in s.roots[0].content = .empty } }
+  }
+
+  @Test(arguments: [("roots[0].content == .folders(_)", true), ("roots[0].content == .empty", false)])
+  func aTypeThatContainsItself(text: String, isTrue: Bool) throws {
+    let system = try Folders().lowered()
+    let state = system.layout.value(of: Folders.State())
+    #expect(try FieldCondition(text, of: system.shownShape).isTrue(of: state) == isTrue)
+  }
+
   @Test func bracketsInKeysAreText() {
     #expect(Value.field(of: #"jobs["]\"[["].tries"#) == "jobs.tries")
   }

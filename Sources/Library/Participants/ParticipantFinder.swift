@@ -18,6 +18,10 @@ struct ParticipantFinder {
   private let places: [(group: Int, position: Int)?]
   /// The names that `by` gives to nodes in some steps, which also apply to their other steps.
   private var aliases: [String: String] = [:]
+  /// For each group, the name of the single participant that takes its steps, if there is one.
+  private var singleNames: [String?] = []
+  /// For each field of the state, the participants that change it.
+  private var writers: [String: Set<String>] = [:]
 
   init?(_ trace: Trace, of system: TransitionSystem, _ collections: StateCollections, _ finder: InteractionFinder) {
     guard let survey = StepSurvey(trace, of: system, collections) else { return nil }
@@ -62,6 +66,8 @@ struct ParticipantFinder {
     constants = system.constants
     assignment = RoleAssignment(groups, routes, families)
     findAliases()
+    singleNames = assignment.roles.map { $0.family == nil ? name(of: $0) : nil }
+    findWriters()
   }
 
   private static func routes(_ steps: [SeenStep], _ places: [(group: Int, position: Int)?]) -> [RoleAssignment.Route] {
@@ -96,6 +102,13 @@ struct ParticipantFinder {
     }
   }
 
+  private mutating func findWriters() {
+    for (index, step) in steps.enumerated() {
+      guard let name = assignedParticipant(ofStep: index) else { continue }
+      for write in step.writes { writers[write.root, default: []].insert(name) }
+    }
+  }
+
   // MARK: Names
 
   func participant(ofStep index: Int) -> String? {
@@ -106,16 +119,15 @@ struct ParticipantFinder {
   private func owner(ofChangesIn step: SeenStep) -> String? {
     guard step.sent.isEmpty, step.received.isEmpty, step.dropped.isEmpty, !step.action.isTick else { return nil }
     let roots = step.writes.map(\.root)
-    let writers = steps.indices.filter { steps[$0].writes.contains { roots.contains($0.root) } }
-    let names = writers.compactMap(assignedParticipant).withoutRepetitions
-    return names.count == 1 && !roots.contains { NameWords($0).mentions(NameWords.clocks) } ? names[0] : nil
+    let names = Set(roots.flatMap { writers[$0] ?? [] })
+    return names.count == 1 && !roots.contains { NameWords($0).mentions(NameWords.clocks) } ? names.first : nil
   }
 
   private func assignedParticipant(ofStep index: Int) -> String? {
     if let actor = steps[index].step.actor { return actor }
     guard let (group, position) = places[index] else { return nil }
     if let address = groups[group].address(ofStep: position), let name = name(of: address) { return name }
-    guard let family = assignment.roles[group].family else { return name(of: assignment.roles[group]) }
+    guard let family = assignment.roles[group].family else { return singleNames[group] }
     return groups[group].node(ofStep: position, in: family, families).map { name(of: $0.key, in: family) }
   }
 
@@ -137,7 +149,7 @@ struct ParticipantFinder {
     // If no step was seen to receive this kind of message, assume that it goes where the channel's other messages go.
     let others = groups.indices.filter { groups[$0].received?.channel == message.channel }
     let names = (handlers.isEmpty ? others : handlers).map { group -> String? in
-      guard let family = assignment.roles[group].family else { return name(of: assignment.roles[group]) }
+      guard let family = assignment.roles[group].family else { return singleNames[group] }
       // An argument chooses among the receivers of a broadcast, so the message does not say who they are.
       let sources = groups[group].sources.filter { families.numbers[$0.slot] == family }
       let own = sources.lazy.compactMap { source in mentions.first { $0.source == source } }.first
