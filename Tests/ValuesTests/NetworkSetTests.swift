@@ -389,6 +389,40 @@ import Testing
     #expect(result.facts.networkSets?.isUsed == true && result.distinctStates == 1 + 2 + 4 + 4)
   }
 
+  /// A node is announced only after it has joined, so the property's loop ends for every message that is in flight.
+  private struct Announcements: Specification {
+    struct Joined: NetworkMessage { var node: Int }
+    struct State {
+      var joined = 0
+      var network = Network<3, Joined>(.growing)
+      func hasJoined(_ node: Int) -> Bool { joined >> node & 1 == 1 }
+    }
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Join", for: 0..<3) { s, node in s.joined |= 1 << node }
+      Action(
+        "Announce", for: 0..<3, when: { s, node in s.hasJoined(node) },
+        then: { s, node in s.network.send(Joined(node: node)) })
+    }
+    var properties: Properties<State> {
+      Always("ends") { s in
+        s.network.allSatisfy { message in
+          while !s.hasJoined(message.node) {}
+          return true
+        }
+      }
+    }
+    static var models: Models { [] }
+  }
+
+  /// Each node has not joined, has joined, or has been announced.
+  @Test func aPredicateThatDoesNotEndForAnAbsentMessageKeepsTheSearchExplicit() throws {
+    let result = check(try Announcements().lowered()) { _ in }
+    #expect(result.verdict == .holds && result.distinctStates == 3 * 3 * 3)
+    #expect(result.facts.networkSets?.obstacle?.reason.contains("takes too long") == true)
+  }
+
   @Test func otherUsesOfANetworkKeepTheSearchExplicit() throws {
     let reasons: [Misuse.Kind: String] = [
       .loop: "as a whole", .replacing: "as a whole", .counter: "side effect", .maximum: "side effect",

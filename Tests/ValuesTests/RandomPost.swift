@@ -59,14 +59,14 @@ struct RandomPost<Office: PostOffice>: Specification {
 
   var seed = 0
 
+  /// Stored, because making a generic key path takes longer than the rest of a step.
+  private let networks: [WritableKeyPath<State, Post<Office.Payload>>] =
+    Office.networks.map { (\State.office as WritableKeyPath<State, Office>).appending(path: $0) }
+
   /// The same question always gets the same answer.
   private func draw(_ question: Int..., below limit: Int) -> Int {
     var random = SplitMix64(seed: question.reduce(seed) { $0 &* 1_000_003 &+ $1 })
     return Int(random.next() % UInt64(limit))
-  }
-
-  private var networks: [WritableKeyPath<State, Post<Office.Payload>>] {
-    Office.networks.map { (\State.office as WritableKeyPath<State, Office>).appending(path: $0) }
   }
 
   func transport(_ network: Int) -> Transport {

@@ -48,6 +48,12 @@ static void forget(void *entry) {
 static void makeKey(void) { pthread_key_create(&key, forget); }
 
 void ce_watch_thread(void) {
+  // The threads of Dispatch block most signals, and a thread that one of them starts inherits that.
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, CE_LEAVE);
+  pthread_sigmask(SIG_UNBLOCK, &signals, NULL);
+
   pthread_once(&once, makeKey);
   watched *entry = calloc(1, sizeof *entry);
   if (entry == NULL) return;

@@ -165,13 +165,14 @@ final class StepSurvey {
   }
 
   private func decideFates() {
-    let byAction = Dictionary(grouping: steps, by: \.action.name)
+    // An action that receives a message takes exactly one in every step.
+    let habits = Dictionary(grouping: steps, by: \.action.name).mapValues { own in
+      (takesOne: own.allSatisfy { $0.removed.count == 1 }, isIdle: own.allSatisfy(\.isIdle))
+    }
     let handled = Set(steps.filter { !$0.isIdle }.flatMap { $0.received.map(\.channel) })
     for (index, step) in steps.enumerated() {
-      let own = byAction[step.action.name] ?? []
-      // An action that receives a message takes exactly one in every step.
-      let takesOne = own.allSatisfy { $0.removed.count == 1 }
-      let onlyLoses = takesOne && own.allSatisfy(\.isIdle) && step.received.allSatisfy { handled.contains($0.channel) }
+      let (takesOne, isIdle) = habits[step.action.name]!
+      let onlyLoses = takesOne && isIdle && step.received.allSatisfy { handled.contains($0.channel) }
       var decided = step
       decided.decideFate(onlyLoses: onlyLoses, ignoresMessages: ignoresRemovedMessages(at: index) ?? !takesOne)
       steps[index] = decided

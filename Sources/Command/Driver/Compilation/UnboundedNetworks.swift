@@ -61,7 +61,7 @@ package enum UnboundedNetworks {
   /// What to add to the error that a network of this capacity is full, if it is an `UnboundedNetwork`.
   package static func advice(forFull capacity: Int?, in file: SpecificationFile) -> String {
     guard let capacity, capacities.contains(capacity), occur(in: file) else { return "" }
-    return "; if an \(name) fills up at any capacity, limit its count with a guard; otherwise pass "
+    return "; if an \(name) can grow forever, limit its count with a guard; otherwise pass "
       + "-D \(constant)=\(4 * capacity), or declare it as Network<\(4 * capacity), …>"
   }
 }

@@ -17,6 +17,7 @@ package struct SearchControl {
   @usableFromInline var left: UInt64 = 0
   /// Counts the phases of a search. After a request to stop, the watchdog gives each phase its own time to finish.
   private var phaseCount: UInt64 = 0
+  private var speculation: UInt64 = 0
 
   package init() {}
 
@@ -35,6 +36,12 @@ package struct SearchControl {
     _ = ce_add(&phaseCount, 1)
   }
   var phase: UInt64 { mutating get { ce_load(&phaseCount) } }
+  /// Whether the running evaluation gets input that may be unreachable, so that it might not end even in a correct
+  /// specification. The watchdog abandons such an evaluation after a second.
+  package var isSpeculating: Bool {
+    mutating get { ce_load(&speculation) != 0 }
+    set { ce_store(&speculation, newValue ? 1 : 0) }
+  }
   @inlinable package var isLeft: Bool { mutating get { ce_load(&left) != 0 } }
   @inlinable package var wantsRendezvous: Bool { mutating get { ce_load(&rendezvous) != 0 } }
 }

@@ -13,6 +13,8 @@ package final class Watchdog {
   /// The grace period, in watchdog ticks, between a stop request and the workers abandoning their work. A single
   /// evaluation gets the same time to finish.
   private static let patience = 8
+  /// The ticks for a speculative evaluation.
+  private static let speculationPatience: Int32 = 20
 
   private let shared: UnsafeMutablePointer<Shared>
   private var thread: SystemThread?
@@ -29,9 +31,10 @@ package final class Watchdog {
     let obeysInterrupts: Bool
   }
 
+  /// - Parameter maySpeculate: Whether the search may set `SearchControl.isSpeculating`.
   package init(
     _ control: UnsafeMutablePointer<SearchControl>, deadline: ContinuousClock.Instant?, maxResidentBytes: Int = .max,
-    obeysInterrupts: Bool = true
+    obeysInterrupts: Bool = true, maySpeculate: Bool = false
   ) {
     identity = UInt64(UInt(bitPattern: control))
     shared = .copying([
@@ -39,8 +42,8 @@ package final class Watchdog {
         control: control, deadline: deadline, identity: identity, maxResidentBytes: maxResidentBytes,
         obeysInterrupts: obeysInterrupts)
     ])
-    // A search that is called as a library and has no deadline needs no watchdog.
-    guard deadline != nil || ce_catches_interrupts() else { return }
+    // A search that is called as a library and has no deadline usually needs no watchdog.
+    guard deadline != nil || maySpeculate || ce_catches_interrupts() else { return }
     thread = SystemThread { [shared] in Watchdog.main(shared) }
   }
 
@@ -80,6 +83,8 @@ package final class Watchdog {
         ticksSinceStop += 1
         if ticksSinceStop == patience { control.pointee.leave() }
         if ticksSinceStop > 1 { ce_free_endless(shared.pointee.identity, Int32(patience)) }
+      } else if control.pointee.isSpeculating {
+        ce_free_endless(shared.pointee.identity, speculationPatience)
       }
 
       var wait = Duration.milliseconds(tick)

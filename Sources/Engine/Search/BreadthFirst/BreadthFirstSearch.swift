@@ -96,7 +96,8 @@ final class BreadthFirstSearch<Store: StateStore> {
     // In a distributed search the bound is for all ranks together, and is checked between levels.
     if let most = bounds.maxStates, connect == nil { control.pointee.maxStates = UInt64(most) }
     self.control = control
-    watchdog = Watchdog(control, deadline: bounds.timeout.map { [start] in start + $0 })
+    watchdog = Watchdog(
+      control, deadline: bounds.timeout.map { [start] in start + $0 }, maySpeculate: setup.plan.isOn(.networkSets))
 
     pool = WorkerPool(count: setup.workerCount)
     pool.identity = watchdog.identity

@@ -233,10 +233,12 @@ final class NetworkQueries {
     }
     mostCandidates = max(mostCandidates, probe.candidates.count)
     probe.callsTwice = replay == nil
+    diagrams.control.pointee.isSpeculating = true
   }
 
   /// Returns the filter of the matching messages.
   private func endPredicate(on view: View) -> UInt32 {
+    diagrams.control.pointee.isSpeculating = false
     if !probe.isConsistent { refuse(.sideEffect) }
     if let index = replay?.position {
       guard index < matches.count else { refuse(.sideEffect) }

@@ -96,6 +96,7 @@ final class SetLearner {
 
   var status: Status { Status(rawValue: result[0]).unsafelyUnwrapped }
   var hasConditions: Bool { queries.conditions.count > 0 }
+  private var isStopped: Bool { diagrams.control.pointee.isStopped }
 
   /// How a network orders its messages in the core of the last `learn`.
   func order(of network: Int) -> MessageNumbers.Order { runner.order(of: network) }
@@ -112,6 +113,11 @@ final class SetLearner {
       queries.beginRun()
       outcome = run(job)
     } while outcome == .failed && !runner.wasAbandoned && excludesFailedCandidate()
+
+    if runner.wasAbandoned && !isStopped {
+      giveUp(because: part(of: job), "passes the network a predicate that takes too long for some message")
+      return false
+    }
 
     // The test for hidden inputs needs the single states in which that happens.
     guard !ce_take_ambient_read() else {
@@ -141,6 +147,7 @@ final class SetLearner {
     load(situation)
     queries.beginRun()
     runCount &+= 1
+    defer { diagrams.control.pointee.isSpeculating = false }
     return runner.instanceCount(of: action).flatMap { hasConditions ? nil : $0 }
   }
 
@@ -154,6 +161,8 @@ final class SetLearner {
 
   private func run(_ job: SealedRunner.Job) -> SealedRunner.Outcome {
     runCount &+= 1
+    // A predicate that fails does not reach the call that ends its speculation.
+    defer { diagrams.control.pointee.isSpeculating = false }
     return runner.run(job)
   }
 
@@ -242,7 +251,7 @@ final class SetLearner {
   }
 
   func giveUp(_ obstacle: NetworkSetStatistics.Obstacle) {
-    if runner.wasAbandoned {
+    if runner.wasAbandoned && isStopped {
       unfinished = parts.lastPart.pointee
     } else if !diagrams.isAborted {
       self.obstacle = obstacle

@@ -69,7 +69,7 @@ final class SealedRunner {
   let sent: FlatList<UInt16> = FlatList()
   let answers: FlatList<NetworkAnswer> = FlatList()
   private(set) var value: Bool = false
-  /// Whether the last `run` did not end, and was abandoned because the search was stopped.
+  /// Whether the last `run` did not end, and was abandoned by the watchdog.
   private(set) var wasAbandoned: Bool = false
 
   private let parts: CompiledParts
