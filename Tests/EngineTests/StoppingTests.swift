@@ -58,7 +58,7 @@ import Testing
   }
 
   private func hidesDeadlock(_ result: CheckResult) -> Bool {
-    result.remarks.contains { $0.text.hasPrefix("possible hidden deadlock") }
+    result.hiddenDeadlock != nil
   }
 
   @Test func aConditionThatIsAlwaysTrueChecksNothing() throws {

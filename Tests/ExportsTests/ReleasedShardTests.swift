@@ -1,11 +1,12 @@
 import DistCheckExports
+import DistCheckJSON
 import DistCheckKernel
 import TestSupport
 import Testing
 
 @testable import DistCheckReporting
 
-/// Shards of releases up to 0.4.3 lack the keys `stoppedForGrowth` and `disabledStep`.
+/// Shards of releases up to 0.4.3 lack the keys `stoppedForGrowth`, `hiddenDeadlock` and `disabledStep`.
 @Suite(.timed) struct ReleasedShardTests {
   @Test func aSearchThatStoppedForGrowthSaysSo() {
     var report = Report()
@@ -16,6 +17,28 @@ import Testing
       Report.Remark(text: "the search has stopped early (set --max-states to go further), because log seems to grow")
     ]
     #expect(report.migrated.reasonForNoVerdict == "stopped because a collection keeps growing")
+  }
+
+  @Test func aHiddenDeadlockIsRecognised() {
+    var report = Report()
+    report.specificationRemarks = [
+      Report.Remark(line: 3, text: "Retry: timeout never happens"),
+      Report.Remark(line: 8, text: "possible hidden deadlock: the system can reach a state in which…"),
+    ]
+    #expect(report.hiddenDeadlock == nil)
+    #expect(report.migrated.hiddenDeadlock?.line == 8)
+  }
+
+  @Test func aPlanKeepsTheFeaturesThatNoLongerExist() throws {
+    let stored = JSON.array(
+      [["feature": "guard filter", "reason": "it is off"], ["feature": "network sets"]].map(object))
+    let plan = try #require([PlanEntry](json: stored))
+    #expect(plan.map(\.subject) == [.retired(title: "guard filter"), .feature(.networkSets)])
+    #expect(plan.lines == ["plan: network sets", "  no guard filter, because it is off"])
+  }
+
+  private func object(_ members: [String: String]) -> JSON {
+    .object(members.map { JSON.Member(key: $0, value: .string($1)) })
   }
 
   @Test func aScenarioNamesItsDisabledStep() {

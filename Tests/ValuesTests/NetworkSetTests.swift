@@ -298,7 +298,7 @@ import Testing
   @Test func sendingARemovedMessageAgainIsAHiddenDeadlock() throws {
     let result = check(try Resending().lowered()) { _ in }
     #expect(result.facts.networkSets?.isUsed == true)
-    #expect(result.remarks.count { $0.text.contains("hidden deadlock") } == 1)
+    #expect(result.hiddenDeadlock != nil)
   }
 
   /// Sends two notes in one step, which may leave the state constraint or the core unchanged.

@@ -243,7 +243,9 @@ ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, boo
   return fault->kind;
 }
 
-_Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valueCount) {
+// Inlined, so that both callers record the same number of frames.
+static inline __attribute__((always_inline)) _Noreturn void raiseFault(const char *message, const int64_t *values,
+                                                                       int32_t valueCount, bool isFull) {
   guard *here = innermost;
   if (here == NULL) {
     fputs("distcheck: ", stderr);
@@ -260,9 +262,18 @@ _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valu
   fault->message = message;
   for (int32_t k = 0; k < valueCount && k < 2; k++) fault->values[k] = values[k];
   fault->valueCount = valueCount;
+  fault->isFull = isFull;
   if (here->wantsFrames) ce_note_frames(fault, 0);
   if (ce_crossings & 1) ce_leave();
   jumpOut(here);
+}
+
+_Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valueCount) {
+  raiseFault(message, values, valueCount, false);
+}
+
+_Noreturn void ce_raise_full(const char *message, int64_t capacity, uint8_t container) {
+  raiseFault(message, (int64_t[]){capacity, container}, 2, true);
 }
 
 _Noreturn void ce_signal(uint8_t kind, int64_t first, int64_t second) {

@@ -119,20 +119,18 @@ static __attribute__((noinline)) int bit_of_cleaned(ce_set_table *table, const u
 static inline __attribute__((always_inline)) bool find_mask(ce_set_table *table, const uint8_t *elements,
                                                             const uint64_t *bitmap, ptrdiff_t count, ptrdiff_t width,
                                                             uint64_t *mask) {
-  for (; count > 0; bitmap++, elements += 64 * table->stride) {
-    for (uint64_t buckets = *bitmap; buckets != 0 && count > 0; buckets &= buckets - 1, count--) {
-      const uint8_t *element = elements + __builtin_ctzll(buckets) * table->stride;
-      uint64_t key[MAX_WIDTH];
-      size_t slot = read_key(element, table->size, width, key);
-      int bit = find_bit(table, key, width, &slot);
-      if (bit == UNKNOWN) bit = bit_of_cleaned(table, element, width);
-      if (bit == UNKNOWN) return false;
+  for (ce_bucket_cursor cursor = ce_first_bucket(bitmap); count > 0; count--) {
+    const uint8_t *element = elements + ce_next_bucket(&cursor) * table->stride;
+    uint64_t key[MAX_WIDTH];
+    size_t slot = read_key(element, table->size, width, key);
+    int bit = find_bit(table, key, width, &slot);
+    if (bit == UNKNOWN) bit = bit_of_cleaned(table, element, width);
+    if (bit == UNKNOWN) return false;
 
-      // A set can hold the same content twice, for example a NaN. Its bits would not show that.
-      uint64_t word = (uint64_t)1 << bit % 64;
-      if (mask[bit / 64] & word) return false;
-      mask[bit / 64] |= word;
-    }
+    // A set can hold the same content twice, for example a NaN. Its bits would not show that.
+    uint64_t word = (uint64_t)1 << bit % 64;
+    if (mask[bit / 64] & word) return false;
+    mask[bit / 64] |= word;
   }
   return true;
 }

@@ -7,7 +7,7 @@ extension Run {
   }
 
   private static func warnings(of model: ModelRun) -> [Finding] {
-    guard let remark = model.result?.report?.specificationRemarks.hiddenDeadlock else { return [] }
+    guard let remark = model.result?.report?.hiddenDeadlock else { return [] }
     return [Finding(rule: "hidden-deadlock", message: remark.text, line: remark.line, file: remark.file)]
   }
 

@@ -80,8 +80,7 @@ package struct QuantitySolver: Sendable {
   /// Marks a report's quantities as inconclusive, unless the user has skipped them. This is for distributed searches
   /// and searches for the fewest faults, which do not compute quantities.
   package func withoutQuantities(_ given: Report) -> Report {
-    let decision = given.facts.plan.first { $0.feature == SearchFeature.quantities.title }
-    guard let reason = decision?.reason else { return given }
+    guard let reason = given.facts.plan.entry(for: .quantities)?.reason else { return given }
     return Self.unsolved(given, because: "\(reason); pass --safety to skip them")
   }
 

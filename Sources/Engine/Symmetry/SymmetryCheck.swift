@@ -279,28 +279,29 @@ package final class SymmetryCheck {
   }
 
   private func difference(_ before: Observation, _ after: Observation, _ exchange: Exchange) -> Flaw? {
-    func asymmetry(_ partName: String, _ effect: String, subject: String = "it") -> Flaw {
-      Flaw(
-        place: partName,
-        message: "\(subject) is not symmetric: swapping \(describe(exchange)) \(effect); treat all identities alike "
-          + "(do not use their index, next, previous or order), or remove \(name(exchange)) from `interchangeable`")
+    func message(_ subject: String, _ effect: String) -> String {
+      "\(subject) is not symmetric: swapping \(describe(exchange)) \(effect); treat all identities alike "
+        + "(do not use their index, next, previous or order), or remove \(name(exchange)) from `interchangeable`"
+    }
+    func asymmetry(_ part: SpecificationPart, _ effect: String) -> Flaw {
+      Flaw(in: part, of: system, message: message("it", effect))
     }
 
     if let old = before.isWithinConstraint, after.isWithinConstraint == !old {
-      return asymmetry("state constraint", "changes its value from \(old) to \(!old)")
+      return asymmetry(.constraint, "changes its value from \(old) to \(!old)")
     }
     if after.fails(unlike: before, in: system) {
-      return asymmetry("symmetry", "causes an evaluation error", subject: "the specification")
+      return Flaw(place: "symmetry", message: message("the specification", "causes an evaluation error"))
     }
 
     // Check actions before properties. An asymmetric action also affects the properties, where the cause is harder to
     // see.
-    for (index, action) in system.actions.enumerated() {
+    for index in system.actions.indices {
       guard let old = before.steps?.counts[index], let new = after.steps?.counts[index],
         old != new || before.steps?.successors[index] != after.steps?.successors[index]
       else { continue }
       return asymmetry(
-        "action \(action.name)",
+        .action(index),
         old == new ? "changes its result" : "changes the number of its enabled instances from \(old) to \(new)")
     }
 
@@ -309,14 +310,14 @@ package final class SymmetryCheck {
         let effect =
           property.isTemporal
           ? "changes the value of one of its conditions" : "changes its value from \(old == 1) to \(old != 1)"
-        return asymmetry("property \"\(property.name)\"", effect)
+        return asymmetry(.property(index), effect)
       }
       if let old = before.steps?.verdicts[index], old != after.steps?.verdicts[index] {
-        return asymmetry("property \"\(property.name)\"", "changes its value for a step")
+        return asymmetry(.property(index), "changes its value for a step")
       }
     }
     if let old = before.mayStop, after.mayStop == !old {
-      return asymmetry("mayStop", "changes its value from \(old) to \(!old)")
+      return asymmetry(.mayStop, "changes its value from \(old) to \(!old)")
     }
     return nil
   }

@@ -44,7 +44,7 @@ struct InconclusiveHeadline {
     case .maxStates: "stopped by --max-states"
     case .timeout: "stopped by --timeout"
     case .interrupt: "interrupted"
-    case .memory where report.facts.plan.contains { $0.feature == SearchFeature.pooledValues.title }:
+    case .memory where report.facts.plan.entry(for: .pooledValues) != nil:
       "ran out of memory (raise --memory; with Swift collections, --spill saves only part of it)"
     case .memory where report.hasAnyMessages: "ran out of memory (raise --memory)"
     case .memory: "ran out of memory (raise --memory, or use the disk with --spill)"

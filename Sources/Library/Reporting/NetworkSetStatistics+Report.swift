@@ -27,9 +27,9 @@ extension Report {
   /// The plan, with what has become of the network sets during the search.
   var finalPlan: [PlanEntry] {
     facts.plan.map { entry in
-      guard entry.feature == SearchFeature.networkSets.title else { return entry }
+      guard entry.subject == .feature(.networkSets) else { return entry }
       let untried = facts.networkSets == nil ? "the search was too small to try them" : nil
-      return PlanEntry(feature: entry.feature, reason: entry.reason ?? reasonAgainstNetworkSets ?? untried)
+      return PlanEntry(.networkSets, reason: entry.reason ?? reasonAgainstNetworkSets ?? untried)
     }
   }
 

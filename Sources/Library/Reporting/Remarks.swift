@@ -35,7 +35,9 @@ struct Remarks {
     if report.verdict == .holds && report.facts.isSymmetrySampled {
       note("symmetry was tested on only a sample of the states, which includes the first steps of every action")
     }
-    remarks += temporalRemarks() + report.specificationNotes.map(style.dim)
+    remarks += temporalRemarks()
+    if let deadlock = report.hiddenDeadlock { remarks.append(style.dim(report.note(deadlock))) }
+    remarks += report.specificationNotes.map(style.dim)
     if !report.omissions.isEmpty { remarks += (["not modelled:"] + report.omissions.map { "  \($0)" }).map(style.dim) }
     enumerate(report.facts.droppedRequests, after: "late requests dropped where they have no effect")
     enumerate(report.facts.ghosts.filter { !$0.isStored }.map(\.name), after: "ghost fields left out of the search")

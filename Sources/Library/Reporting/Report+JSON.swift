@@ -80,6 +80,7 @@ extension Report.Remark: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("line", \.line), .key("text", \.text), .sparse("remedy", \.remedy), .sparse("file", \.file),
+    .sparse("hiddenDeadlock", \.isHiddenDeadlock) { $0.isHiddenDeadlock },
   ]
 }
 

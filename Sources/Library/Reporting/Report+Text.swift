@@ -134,9 +134,13 @@ extension Report {
     }
   }
 
+  package var hiddenDeadlock: Remark? { specificationRemarks.first(where: \.isHiddenDeadlock) }
+
+  package func note(_ remark: Remark) -> String { "\(remark.text) (\(remark.file ?? specification):\(remark.line))" }
+
+  /// The notes other than the one on a hidden deadlock.
   package var specificationNotes: [String] {
-    specificationRemarks.filter { $0.remedy == nil }.map { "\($0.text) (\($0.file ?? specification):\($0.line))" }
-      + facts.unfinishedWork.notes
+    specificationRemarks.filter { $0.remedy == nil && !$0.isHiddenDeadlock }.map(note) + facts.unfinishedWork.notes
   }
 
   /// The behaviours that the model leaves out, each with advice on how to add it. They matter only if the model holds.

@@ -27,13 +27,20 @@ struct AnomalyList {
   var undecided: [String: String] = [:]
   /// Whether the reason in `gap` is that the history has no read that could show an anomaly.
   private(set) var isVacuous = false
+  /// Whether the time ran out before the list was complete.
+  private(set) var isStopped: Bool = false
 
   private var polls: Int = 0
 
   mutating func stops(_ isStopped: () -> Bool) -> Bool {
-    if polls & 15 == 0, isStopped() { gap = Verdict.noTime }
+    if polls & 15 == 0, isStopped() { stop() }
     polls += 1
-    return gap == Verdict.noTime
+    return self.isStopped
+  }
+
+  mutating func stop() {
+    gap = Verdict.noTime
+    isStopped = true
   }
 
   /// Removes the anomalies that a later read could still disprove, for a history whose end is missing.

@@ -104,23 +104,31 @@ final class HistoryChecker {
     return reliableParts.last?.checker.anomalies(isStopped) ?? AnomalyList()
   }
 
+  struct Vacuity {
+    let reason: String
+    /// Whether more time could remove the reason.
+    var isStopped: Bool = false
+  }
+
   /// The reason why a verdict of "holds" would be meaningless: no reply could have been wrong, or a reply was not
   /// checked. It is nil if the verdict is meaningful.
-  func vacuity(of model: ConsistencyModel, isStopped: () -> Bool) -> String? {
-    history.gaps.first?.reason ?? vacuityDespiteGaps(of: model, isStopped: isStopped)
+  func vacuity(of model: ConsistencyModel, isStopped: () -> Bool) -> Vacuity? {
+    history.gaps.first.map { Vacuity(reason: $0.reason) } ?? vacuityDespiteGaps(of: model, isStopped: isStopped)
   }
 
   /// Explains why a verdict of "holds" would be vacuous even if the user accepted all unchecked parts of the file. Nil
   /// if it would not be.
-  func vacuityDespiteGaps(of model: ConsistencyModel, isStopped: () -> Bool) -> String? {
-    if let lackOfEvidence { return lackOfEvidence }
+  func vacuityDespiteGaps(of model: ConsistencyModel, isStopped: () -> Bool) -> Vacuity? {
+    if let lackOfEvidence { return Vacuity(reason: lackOfEvidence) }
     guard Lattice.workloads[model] != nil else {
-      return history.hasUncheckedDrain
-        ? "a value is enqueued twice, so the order within a drain was not checked; "
-          + "record individual dequeues instead" : nil
+      guard history.hasUncheckedDrain else { return nil }
+      return Vacuity(
+        reason: "a value is enqueued twice, so the order within a drain was not checked; "
+          + "record individual dequeues instead")
     }
     let list = anomalies(isStopped)
-    return list.isVacuous || list.gap == Verdict.noTime ? list.gap : nil
+    guard list.isVacuous || list.isStopped, let gap = list.gap else { return nil }
+    return Vacuity(reason: gap, isStopped: list.isStopped)
   }
 
   private func ownVerdict(for model: ConsistencyModel, _ isStopped: () -> Bool) -> Verdict {
@@ -235,7 +243,7 @@ final class HistoryChecker {
     } else if let relations = relations(isStopped) {
       list = TransactionAnomalies(relations, isStopped: isStopped).list
     } else {
-      list.gap = Verdict.noTime
+      list.stop()
     }
     if history.damage.loss != nil { list.removeUnconfirmedLosses(in: history) }
 

@@ -71,9 +71,9 @@ extension HistoryReport {
       return stops() || limit.map { now - start >= $0 } ?? false || memoryGuard.isExceeded(at: now)
     }
     for index in findings.indices where findings[index].verdict.isHolding {
-      guard let reason = checker.vacuity(of: findings[index].model, isStopped: isLate) else { continue }
+      guard let vacuity = checker.vacuity(of: findings[index].model, isStopped: isLate) else { continue }
       findings[index] = HistoryCheck.Finding(
-        model: findings[index].model, verdict: .unknown(reason), isStopped: reason == Verdict.noTime)
+        model: findings[index].model, verdict: .unknown(vacuity.reason), isStopped: vacuity.isStopped)
     }
 
     if history.count > 0 {
@@ -116,8 +116,8 @@ extension HistoryReport {
       if !gaps.contains(where: { $0.reason == reason }) {
         obstacles.append(reason)
       } else if let vacuity = checker.vacuityDespiteGaps(of: finding.model, isStopped: isStopped) {
-        obstacles.append(vacuity)
-        hidden = vacuity
+        obstacles.append(vacuity.reason)
+        hidden = vacuity.reason
       }
     }
 

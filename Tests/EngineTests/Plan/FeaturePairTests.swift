@@ -51,7 +51,7 @@ import Testing
     }
 
     for feature in pair.features {
-      #expect(holding.facts.plan.contains(PlanEntry(feature: feature.title, reason: nil)), "\(feature) is not on")
+      #expect(holding.facts.plan.contains(PlanEntry(feature, reason: nil)), "\(feature) is not on")
       #expect(try wasActive(feature, in: pair, holding, failing), "\(feature) had no effect")
     }
   }
@@ -77,7 +77,7 @@ import Testing
       #expect(result.properties.allSatisfy { $0.verdict == .holds || $0.kind == .sometimes && run.uses(.fewestFaults) })
       // With calls, there is no hidden deadlock, because a system may stop once all its processes have finished.
       let stalls = run.hasCalls ? 0 : 1
-      #expect(result.remarks.count { $0.text.contains("hidden deadlock") } == stalls)
+      #expect((result.hiddenDeadlock == nil ? 0 : 1) == stalls)
       #expect(result.remarks.map(\.text) == plain.remarks.map(\.text))
       #expect(!result.facts.mayStopEverywhere)
     }

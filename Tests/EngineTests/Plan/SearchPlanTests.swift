@@ -96,6 +96,7 @@ import Testing
       case .possibility: "an `AlwaysPossible` property"
       case .stateLimit: "`--max-states`"
       case .unsealableNetworks: "other uses of networks"
+      case .missingLLVMTools: "macOS"
       case nil: ""
       }
     let causes =

@@ -82,7 +82,7 @@ import Testing
     let outcome = try await imitated("globals.swift --model trap --optimize always --verbose")
     #expect(outcome.code == 75 && outcome.output.contains("Index out of range"), "\(outcome)")
     #expect(outcome.output.contains("no transition cache, because it needs the LLVM tools"), "\(outcome)")
-    #expect(outcome.output.contains("no extra optimisation pass"), "\(outcome)")
+    #expect(outcome.output.contains("as does the extra optimisation pass"), "\(outcome)")
   }
 
   @Test func aTestThatCannotRunMakesTheResultInconclusive() async throws {

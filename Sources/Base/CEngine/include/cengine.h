@@ -272,6 +272,7 @@ typedef struct {
   int64_t values[2];    // the values passed to ce_raise or ce_signal, or the address of a memory fault
   int32_t valueCount;
   uint8_t signal;              // the kind passed to ce_signal
+  bool isFull;                 // whether the error comes from ce_raise_full
   uint64_t frames[CE_FRAMES];  // code addresses, innermost first, relative to the start of the image they are in
   int32_t frameCount;          // 0 if the platform provides no stack traces
   bool isInEvaluation;         // whether the signal arrived between ce_enter and ce_leave
@@ -308,6 +309,9 @@ _Noreturn void ce_signal(uint8_t kind, int64_t first, int64_t second);
 
 /// Fails this thread's innermost ce_guard with a message. Outside a ce_guard, it prints the message and aborts.
 _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valueCount);
+
+/// Like ce_raise, for a container that has no room. The values are the capacity and the kind of container.
+_Noreturn void ce_raise_full(const char *message, int64_t capacity, uint8_t container);
 
 /// Captures the stack trace of a failed assertion, before the message for ce_fail is computed. The translation into
 /// formulas and the transition cache both ignore the code after this call.

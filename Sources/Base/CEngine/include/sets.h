@@ -22,6 +22,24 @@ ce_set_table *ce_make_set_table(ptrdiff_t size, ptrdiff_t stride, ce_element_cle
 
 void ce_free_set_table(ce_set_table *table);
 
+/// A position in the bitmap of a Swift set or dictionary, which has a bit for each occupied bucket.
+typedef struct {
+  const uint64_t *nextWord;
+  /// The bits of the current word that have not been visited, and the bucket of that word's lowest bit.
+  uint64_t bits;
+  ptrdiff_t base;
+} ce_bucket_cursor;
+
+static inline ce_bucket_cursor ce_first_bucket(const uint64_t *bitmap) { return (ce_bucket_cursor){bitmap, 0, -64}; }
+
+/// Returns the next occupied bucket. The caller counts them, because the bits after the last bucket are set too.
+static inline ptrdiff_t ce_next_bucket(ce_bucket_cursor *cursor) {
+  for (; cursor->bits == 0; cursor->base += 64) cursor->bits = *cursor->nextWord++;
+  ptrdiff_t bucket = cursor->base + __builtin_ctzll(cursor->bits);
+  cursor->bits &= cursor->bits - 1;
+  return bucket;
+}
+
 /// The place for the number of a set that is not empty. It holds 0 if the number is not known, and the caller should then
 /// fill it in. Returns NULL if there is no table, or once it has met more than `CE_SET_ELEMENT_COUNT` different elements.
 ///

@@ -77,13 +77,8 @@ struct ModelRunner: Sendable {
   /// Why an optimised search does not run flat code. Nil if it does, or if the state has no collections.
   var unusedRewriting: Rewriting? { kind == .unoptimized ? nil : reasonAgainstFlat ?? builds.flatFailure }
 
-  /// Corrects the plan of an optimised search for what this system lacks.
-  func restricted(_ plan: [PlanEntry]) -> [PlanEntry] {
-    guard kind != .unoptimized, !plan.isEmpty, !builds.hasOptimizer else { return plan }
-    let reason = "it needs the LLVM tools of a Linux toolchain"
-    return plan.map { $0.feature == SearchFeature.tables.title ? PlanEntry(feature: $0.feature, reason: reason) : $0 }
-      + [PlanEntry(feature: "extra optimisation pass", reason: reason)]
-  }
+  /// Whether an optimised build has to do without the stages that need LLVM's tools.
+  var lacksLLVMTools: Bool { kind != .unoptimized && !builds.hasOptimizer }
 
   var file: SpecificationFile { builds.file }
 

@@ -44,10 +44,15 @@ extension SpecificationCompiler {
 
   /// LLVM would merge the calls that report an index out of range, and the merged call would have no line.
   private static func keepingFailuresApart(in ir: String) -> String {
-    guard let start = ir[...].first("declare swiftcc void @\"$s15DistCheckKernel20specificationFailure"),
-      let attributes = ir[start.upperBound...].first(") #")
-    else { return ir }
-    return ir[..<attributes.lowerBound] + ") nomerge #" + ir[attributes.upperBound...]
+    var result = ""
+    var rest = ir[...]
+    while let start = rest.first("declare swiftcc void @\"$s15DistCheckKernel20specificationFailure"),
+      let attributes = rest[start.upperBound...].first(") #")
+    {
+      result += rest[..<attributes.lowerBound] + ") nomerge #"
+      rest = rest[attributes.upperBound...]
+    }
+    return result + rest
   }
 
   /// Splitting off cold code would make hundreds of small functions, each of which costs time in the later stages.

@@ -2,12 +2,15 @@ import DistCheckKernel
 import DistCheckReporting
 
 extension Report {
-  /// Migrates a report from a shard of release 0.4.3 or earlier. Those releases stored two facts only as sentences, whose
+  /// Migrates a report from a shard of release 0.4.3 or earlier. Those releases stored some facts only as sentences, whose
   /// wording can no longer change.
   package var migrated: Report {
     var report = self
     if specificationRemarks.contains(where: { $0.text.hasPrefix("the search has stopped early") }) {
       report.facts.isStoppedForGrowth = true
+    }
+    for (index, remark) in specificationRemarks.enumerated() where remark.text.hasPrefix("possible hidden deadlock") {
+      report.specificationRemarks[index].isHiddenDeadlock = true
     }
     if let scenario, scenario.trace == nil, scenario.disabledStep == nil,
       let claim = violatedProperty?.name.wholeMatch(of: /step \d+, (.*), is enabled/)

@@ -73,7 +73,7 @@ extension FileResults {
     let results = groups.map { key, members -> PropertyResult in
       let first = members[0].claim
       let isLemma = members.allSatisfy { models[$0.model].report?.facts.lemmas.contains(first.name) ?? false }
-      let mayHideDeadlock = members.contains { models[$0.model].report?.specificationRemarks.hiddenDeadlock != nil }
+      let mayHideDeadlock = members.contains { models[$0.model].report?.hiddenDeadlock != nil }
       let noDeadlock = mayHideDeadlock ? "no deadlock (but one may be hidden)" : "no deadlock"
       var result = PropertyResult(
         name: first.kind == .deadlock ? noDeadlock : first.name.visible(), specification: key[0],

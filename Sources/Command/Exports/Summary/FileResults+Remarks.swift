@@ -131,12 +131,10 @@ extension FileResults {
     }.map { "never enabled in \(scope): \($0.text)" }
   }
 
-  var specificationNotes: [String] {
-    collect(\.specificationNotes).map(\.text).filter { !$0.hasPrefix(HiddenDeadlock.title) }
-  }
+  var specificationNotes: [String] { collect(\.specificationNotes).map(\.text) }
 
   var hiddenDeadlocks: [String] {
-    collect { $0.specificationNotes.filter { $0.hasPrefix(HiddenDeadlock.title) } }
+    collect { report in report.hiddenDeadlock.map { [report.note($0)] } ?? [] }
       .map { "In \(names($0.models)), there is a \($0.text)." }
   }
 

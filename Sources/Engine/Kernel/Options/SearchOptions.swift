@@ -101,6 +101,8 @@ public struct SearchOptions: Equatable, Sendable {
   package var coversStates: Bool = false
   /// Whether to look only for violations of temporal properties. A property that is not violated then gets no verdict.
   package var seeksLassosOnly = false
+  /// Whether the program was optimised without the tools that make its instrumented copy.
+  package var lacksLLVMTools: Bool = false
 
   package var searchThresholds = SearchThresholds()
   package var tables = TableThresholds()

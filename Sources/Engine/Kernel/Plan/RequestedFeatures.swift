@@ -31,6 +31,7 @@ package struct RequestedFeatures: Equatable, Sendable {
     demand(.networkSets, if: options.networkSets.use == .always)
 
     if options.sumsSteps { circumstances.insert(.versionComparison) }
+    if options.lacksLLVMTools { circumstances.insert(.missingLLVMTools) }
   }
 
   package init(_ options: SearchOptions, _ system: TransitionSystem) {

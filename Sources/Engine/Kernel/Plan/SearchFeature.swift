@@ -103,4 +103,6 @@ package enum SearchCircumstance: Sendable {
   case stateLimit
   /// The model has no network, or some of its code works on the bytes of one.
   case unsealableNetworks
+  /// The toolchain cannot rewrite compiled code, as on macOS.
+  case missingLLVMTools
 }

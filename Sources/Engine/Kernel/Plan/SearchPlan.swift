@@ -38,12 +38,12 @@ package struct SearchPlan: Sendable {
 
   /// A sentence that says why a feature is off; nil if it is on, or was not asked for.
   package func note(on feature: SearchFeature) -> String? {
-    PlanEntry(feature: feature.title, reason: reasons[feature]).note
+    PlanEntry(feature, reason: reasons[feature]).note
   }
 
   package var entries: [PlanEntry] {
     SearchFeature.allCases.filter(requestedFeatures.wanted.contains).map {
-      PlanEntry(feature: $0.title, reason: reasons[$0])
+      PlanEntry($0, reason: reasons[$0])
     }
   }
 
@@ -81,16 +81,33 @@ package struct SearchPlan: Sendable {
   private func isInForce(_ rule: SearchRule) -> Bool { rule.condition.map(isOn) ?? true }
 }
 
-/// The decision of a `SearchPlan` about one feature, in the words of a report.
+/// The decision of a `SearchPlan` about one feature.
 package struct PlanEntry: Equatable, Sendable {
-  package var feature: String
+  package enum Subject: Equatable, Sendable {
+    case feature(SearchFeature)
+    /// A feature that only the release that has stored the report has.
+    case retired(title: String)
+
+    package var title: String {
+      switch self {
+      case .feature(let feature): feature.title
+      case .retired(let title): title
+      }
+    }
+  }
+
+  package var subject: Subject
   /// Why the feature is off; nil if it is on.
   package var reason: String?
 
-  package init(feature: String, reason: String?) {
-    self.feature = feature
+  package init(_ feature: SearchFeature, reason: String?) {
+    subject = .feature(feature)
     self.reason = reason
   }
 
-  package var note: String? { reason.map { "no \(feature), because \($0)" } }
+  package var note: String? { reason.map { "no \(subject.title), because \($0)" } }
+}
+
+extension [PlanEntry] {
+  package func entry(for feature: SearchFeature) -> PlanEntry? { first { $0.subject == .feature(feature) } }
 }

@@ -177,6 +177,9 @@ package struct SearchRule: Sendable {
     ),
 
     SearchRule(
+      [.tables], in: .missingLLVMTools,
+      "it needs the LLVM tools of a Linux toolchain, as does the extra optimisation pass"),
+    SearchRule(
       [.tables], with: [.depthFirst], .refuses, "a depth-first search does not work level by level"),
     SearchRule([.tables], with: [.selfCheck], .refuses, "the self-check runs every step"),
     SearchRule([.tables], in: .versionComparison, "a comparison of two versions runs every step"),

@@ -85,6 +85,7 @@ public struct CheckResult {
     /// The kind of fault, if the action always injects one.
     public var fault: FaultKind?
     package var isImplicit = false
+    package var isTimeout: Bool = false
   }
 
   public struct Fault {
@@ -95,6 +96,7 @@ public struct CheckResult {
     public var trace: Trace?
     /// The index of the action that failed, if the error happened in an action.
     package var action: Int?
+    package var isInProperty: Bool = false
     /// The declaration to blame, if it is not that of `action`.
     package var location: SourceLocation?
 
@@ -163,6 +165,7 @@ public struct CheckResult {
   /// `property "calm"`.
   public var unfinished: String?
   package var remarks: [(location: SourceLocation, text: String)] = []
+  package var hiddenDeadlock: HiddenDeadlock?
   package var omissions: [Omission] = []
   /// The steps that the search has sampled, until they have been tested for hidden inputs.
   package var sample: StepSample?
@@ -219,7 +222,7 @@ extension CheckResult {
     actions = zip(system.actions, coverage).map {
       Action(
         name: $0.name, location: $0.location, coverage: $1, isOptional: $0.isOptional,
-        fault: $0.isAlwaysFault ? $0.fault : nil, isImplicit: $0.isImplicit)
+        fault: $0.isAlwaysFault ? $0.fault : nil, isImplicit: $0.isImplicit, isTimeout: $0.isTimeout)
     }
   }
 }

@@ -80,6 +80,8 @@ public struct ActionTable {
   package var isCrash = false
   /// Whether the library added the action, so that its name means nothing to the user.
   package var isImplicit = false
+  /// Whether the action ends a call that has not been answered.
+  @usableFromInline package var isTimeout: Bool = false
   /// A version of `expand` that does not renumber counters. Set only if counters are renumbered after each step.
   package var unnumbered: Expand?
   /// The rate of an instance, in continuous time.

@@ -1,28 +1,32 @@
+internal import CDistCheckEngine
+
 /// The evaluation error of a container that has no room for another element.
+@usableFromInline
 package struct CapacityError: Equatable, Sendable {
+  /// Compiled code passes a case as its position in this list.
+  @frozen @usableFromInline
   package enum Container: String, CaseIterable, Sendable {
     case network, set, bag, log, queue
     /// The lists inside a `Method` or a `Store`.
     case calls, handlers, leases
 
-    fileprivate var template: StaticString {
-      switch self {
-      case .network: EvaluationError.fullNetwork
-      case .set: EvaluationError.fullSet
-      case .bag: EvaluationError.fullBag
-      case .log: EvaluationError.fullLog
-      case .queue: EvaluationError.fullQueue
-      case .calls: EvaluationError.fullCalls
-      case .handlers: EvaluationError.fullHandlers
-      case .leases: EvaluationError.fullLeases
-      }
+    package init?(position: Int) {
+      guard Self.allCases.indices.contains(position) else { return nil }
+      self = Self.allCases[position]
     }
 
-    /// The container that passes this template to `specificationFailure`. Compiled code has no other way to say which
-    /// error it raises.
-    package init?(raising template: String) {
-      guard let found = Self.allCases.first(where: { $0.template.description == template }) else { return nil }
-      self = found
+    /// The error message, with a `%` for the capacity.
+    package var template: StaticString {
+      switch self {
+      case .network: "a network of capacity % is full"
+      case .set: "a set of capacity % is full"
+      case .bag: "a bag of capacity % is full"
+      case .log: "a log of capacity % is full"
+      case .queue: "a queue of capacity % is full"
+      case .calls: "the running calls have more targets than a Method of capacity % can track"
+      case .handlers: "the handlers have more open requests than a Method of capacity % can hold"
+      case .leases: "the leases exceed what a Store of capacity % can hold"
+      }
     }
 
     /// Whether a proof for all sizes gives the container an unlimited capacity.
@@ -43,18 +47,11 @@ package struct CapacityError: Equatable, Sendable {
   }
 }
 
-// The templates with which containers raise a `CapacityError`.
-extension EvaluationError {
-  @inlinable package static var fullNetwork: StaticString { "a network of capacity % is full" }
-  @inlinable package static var fullSet: StaticString { "a set of capacity % is full" }
-  @inlinable package static var fullBag: StaticString { "a bag of capacity % is full" }
-  @inlinable package static var fullLog: StaticString { "a log of capacity % is full" }
-  @inlinable package static var fullQueue: StaticString { "a queue of capacity % is full" }
-  @inlinable package static var fullCalls: StaticString {
-    "the running calls have more targets than a Method of capacity % can track"
-  }
-  @inlinable package static var fullHandlers: StaticString {
-    "the handlers have more open requests than a Method of capacity % can hold"
-  }
-  @inlinable package static var fullLeases: StaticString { "the leases exceed what a Store of capacity % can hold" }
+/// Aborts an evaluation with a `CapacityError`.
+///
+/// The code that reads compiled specifications knows this function by its name and its first label.
+@usableFromInline @inline(never)
+package func specificationFailure(full container: CapacityError.Container, capacity: Int) -> Never {
+  let template = UnsafeRawPointer(container.template.utf8Start).assumingMemoryBound(to: CChar.self)
+  ce_raise_full(template, Int64(capacity), unsafeBitCast(container, to: UInt8.self))
 }

@@ -145,8 +145,8 @@ extension EvaluationError {
     case CE_RAISED:
       var values = [fault.values.0, fault.values.1][...]
       let template = String(cString: fault.message)
-      capacityError = CapacityError.Container(raising: template).map {
-        CapacityError($0, capacity: Int(fault.values.0))
+      if fault.isFull, let container = CapacityError.Container(position: Int(fault.values.1)) {
+        capacityError = CapacityError(container, capacity: Int(fault.values.0))
       }
       let pieces = template.split(separator: "%", omittingEmptySubsequences: false)
       message = pieces.dropFirst().reduce(String(pieces[0])) { "\($0)\(values.popFirst() ?? 0)\($1)" }

@@ -4,6 +4,8 @@ package enum SpecificationPart: Hashable, Sendable {
   case constraint
   case mayStop
 
+  package var action: Int? { if case .action(let index) = self { index } else { nil } }
+
   /// The name of the part in messages, such as `action Up` or `property "calm"`.
   package func name(in system: TransitionSystem) -> String {
     switch self {

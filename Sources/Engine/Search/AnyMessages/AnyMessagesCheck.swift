@@ -208,8 +208,7 @@ final class AnyMessagesCheck {
       let cause = system.isSymmetric ? "the specification is not symmetric, or this is" : "this is"
       let text = system.text(system.packing.pack(state))
       flaw = Flaw(
-        place: Flaw.engine,
-        message:
+        engineBug:
           "the search with any number of messages has missed a reachable state (\(text)); \(cause) a bug in distcheck")
       result.isEngineFault = true
     }
@@ -222,9 +221,8 @@ final class AnyMessagesCheck {
     }
     guard let flaw else { return }
 
-    let action = system.actions.indices.first { SpecificationPart.action($0).name(in: system) == flaw.place }
     let error = EvaluationError(message: flaw.message, frames: [], isTrap: false)
-    result.fault = CheckResult.Fault(fault: error, place: flaw.place, action: action)
+    result.fault = CheckResult.Fault(fault: error, place: flaw.place, action: flaw.action)
     for index in result.properties.indices where result.properties[index].verdict != .leftOut {
       result.properties[index].verdict = .inconclusive
       result.properties[index].trace = nil

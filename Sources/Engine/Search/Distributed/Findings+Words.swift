@@ -12,7 +12,10 @@ extension Findings {
     if let position = reader.optional({ Position(&$0) }) { note(deadlock: position) }
     if let error = reader.optional({ FailedEvaluation(&$0) }) { note(error) }
     if reader.flag() {
-      note(Flaw(place: reader.text(), message: reader.text(), namesState: reader.flag()), at: Position(&reader))
+      var flaw = Flaw(place: reader.text(), message: reader.text(), namesState: reader.flag())
+      flaw.action = reader.optional { $0.number() }
+      flaw.isEngineBug = reader.flag()
+      note(flaw, at: Position(&reader))
     }
   }
 
@@ -24,6 +27,8 @@ extension Findings {
       writer.put(found.0.place)
       writer.put(found.0.message)
       writer.put(found.0.namesState)
+      writer.put(found.0.action) { $0.put($1) }
+      writer.put(found.0.isEngineBug)
       found.at.write(to: &writer)
     }
   }

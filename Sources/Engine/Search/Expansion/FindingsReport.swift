@@ -197,19 +197,20 @@ struct FindingsReport {
     if flaw.namesState, let position, case .state(let state, let depth, _) = position {
       message += " (depth \(depth), \(system.text(state)))"
     }
-    result.isEngineFault = flaw.place == Flaw.engine
+    result.isEngineFault = flaw.isEngineBug
     result.fault = CheckResult.Fault(
       fault: EvaluationError(message: message, frames: [], isTrap: false), place: flaw.place,
       trace: trace ?? position.flatMap { paths([$0])[0] }.flatMap { try? Trace($0, of: system) },
-      action: system.actions.indices.first { SpecificationPart.action($0).name(in: system) == flaw.place })
+      action: flaw.action)
   }
 
   // MARK: Evaluation errors
 
   private func locate(_ found: Findings.FailedEvaluation, _ path: Path?) -> CheckResult.Fault {
     func fault(at partName: String, _ trace: Trace?) -> CheckResult.Fault {
-      let action: Int? = if case .action(let index) = found.part { index } else { nil }
-      return CheckResult.Fault(fault: found.fault, place: partName, trace: trace, action: action)
+      var fault = CheckResult.Fault(fault: found.fault, place: partName, trace: trace, action: found.part.action)
+      if case .property = found.part { fault.isInProperty = true }
+      return fault
     }
     let partName = found.part.name(in: system)
     if case .property(let index) = found.part, case .transition = found.at, let path {
@@ -247,6 +248,7 @@ struct FindingsReport {
         do throws(EvaluationError) { try catchingEvaluationErrors { _ = holds(state, after) } } catch {
           let failed = trace(Path(initial: path.initial, choices: before.choices + [choice]))
           found = CheckResult.Fault(fault: error, place: "property \"\(property.name)\"", trace: failed, action: nil)
+          found?.isInProperty = true
         }
       }
       return found == nil

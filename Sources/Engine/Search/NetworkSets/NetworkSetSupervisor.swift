@@ -6,7 +6,8 @@ import DistCheckTables
 ///
 /// The sets get a small share of the explicit search's work. They keep their turn for as long as they find states far
 /// faster than the explicit search would, which they do if the states far outnumber the cores and the nodes of the
-/// diagrams. All of this is measured in steps and not in seconds, so the choice is the same in every run.
+/// diagrams. All of this is measured in steps and not in seconds, so the choice is the same in every run. The one
+/// exception is the watchdog's time limit for a predicate that may not end; see `SearchControl.isSpeculating`.
 final class NetworkSetSupervisor {
   /// What the explicit search has done so far.
   struct ExplicitSearch {

@@ -73,7 +73,7 @@ final class DeterminismCheck {
     guard let first = evaluation.result(ofAction: action, in: state, repeats: false) else { return nil }
     for _ in 0..<rounds {
       guard let again = evaluation.result(ofAction: action, in: state, repeats: true) else { return nil }
-      if again != first { return .notDeterministic(StateEvaluation.name(of: action, in: system)) }
+      if again != first { return .notDeterministic(.action(action), in: system) }
     }
     return nil
   }
@@ -112,7 +112,7 @@ final class DeterminismCheck {
     // The constraint is compared first, because no action is evaluated in a state outside it.
     if evaluation.isUnfinished { return nil }
     return ([evaluation.constraint] + hashes.indices).first { hashes[$0] != evaluation.hashes[$0] }
-      .map { .notDeterministic(StateEvaluation.name(of: $0, in: system)) }
+      .map { .notDeterministic(StateEvaluation.part($0, in: system), in: system) }
   }
 
   /// Re-evaluates the saved sample states, to detect results that depend on the number of calls.
@@ -171,6 +171,6 @@ final class DeterminismCheck {
         if queue.count < 4096 && seen.insert(packed).inserted { queue.append(packed) }
       }
     }
-    return .notDeterministic("specification")
+    return .notDeterministic(nil, in: system)
   }
 }

@@ -55,19 +55,20 @@ final class StateEvaluation {
   /// The part that is being evaluated, or whose evaluation was interrupted.
   var part: Int { workerState.pointee.part }
 
-  /// The name of a part for reports, such as `action Up` or `property "calm"`.
-  static func name(of part: Int, in system: TransitionSystem) -> String {
+  /// The part that has a number.
+  static func part(_ number: Int, in system: TransitionSystem) -> SpecificationPart {
     let actions = system.actions.count
     let properties = system.properties.count
-    let named: SpecificationPart =
-      switch part {
-      case ..<actions: .action(part)
-      case ..<(actions + properties): .property(part - actions)
-      case actions + properties: .constraint
-      default: .mayStop
-      }
-    return named.name(in: system)
+    return switch number {
+    case ..<actions: .action(number)
+    case ..<(actions + properties): .property(number - actions)
+    case actions + properties: .constraint
+    default: .mayStop
+    }
   }
+
+  /// The name of a part for reports, such as `action Up` or `property "calm"`.
+  static func name(of number: Int, in system: TransitionSystem) -> String { part(number, in: system).name(in: system) }
 
   // MARK: Evaluation
 

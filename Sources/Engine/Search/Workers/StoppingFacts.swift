@@ -37,8 +37,7 @@ struct StoppingFacts: Equatable {
     result.facts.mayStopEverywhere = !isRestricted
 
     guard let stall, result.verdict == .holds else { return }
-    let action = system.actions[stall.action]
-    result.remarks.append((action.location, HiddenDeadlock.remark(action: action.name)))
+    result.hiddenDeadlock = HiddenDeadlock(enabling: system.actions[stall.action])
   }
 }
 

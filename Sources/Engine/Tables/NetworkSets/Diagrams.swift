@@ -62,7 +62,7 @@ final class Diagrams {
   var maxBytes: Int
 
   private(set) var nodes: PagedList<Node>
-  let control: UnsafeMutablePointer<SearchControl>
+  private let control: UnsafeMutablePointer<SearchControl>
   private var buckets: PagedList<UInt32>
   private var memos: PagedList<Memo>
   private var unusedMark: UInt32 = 1

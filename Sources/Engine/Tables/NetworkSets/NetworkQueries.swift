@@ -40,6 +40,7 @@ final class NetworkQueries {
   private let diagrams: Diagrams
   private let filters: MessageFilters
   private let messages: MessageNumbers
+  private let control: UnsafeMutablePointer<SearchControl>
   private var situation: Situation = Situation(core: 0, message: nil, others: .silent)
   private let list: FlatList<UInt16> = FlatList()
   private var hasList: Bool = false
@@ -57,9 +58,10 @@ final class NetworkQueries {
   private var knownMessages: Int = 0
   private(set) var evaluationCount: Int = 0
 
-  init(_ diagrams: Diagrams, _ filters: MessageFilters) {
+  init(_ diagrams: Diagrams, _ filters: MessageFilters, _ control: UnsafeMutablePointer<SearchControl>) {
     self.diagrams = diagrams
     self.filters = filters
+    self.control = control
     messages = diagrams.messages
   }
 
@@ -103,6 +105,9 @@ final class NetworkQueries {
     replay = (0, callCount)
     resetRun()
   }
+
+  /// A predicate that fails does not reach the call that ends its speculation.
+  func endRun() { control.pointee.isSpeculating = false }
 
   private func resetRun() {
     refusal = nil
@@ -233,12 +238,12 @@ final class NetworkQueries {
     }
     mostCandidates = max(mostCandidates, probe.candidates.count)
     probe.callsTwice = replay == nil
-    diagrams.control.pointee.isSpeculating = true
+    control.pointee.isSpeculating = true
   }
 
   /// Returns the filter of the matching messages.
   private func endPredicate(on view: View) -> UInt32 {
-    diagrams.control.pointee.isSpeculating = false
+    control.pointee.isSpeculating = false
     if !probe.isConsistent { refuse(.sideEffect) }
     if let index = replay?.position {
       guard index < matches.count else { refuse(.sideEffect) }
@@ -279,7 +284,7 @@ final class NetworkQueries {
         filters.list(message)
         _ = answer(filters.takeListed(), isExact: false)
       }
-      specificationFailure(EvaluationError.fullNetwork, messages.networks[view.network].capacity)
+      specificationFailure(full: .network, capacity: messages.networks[view.network].capacity)
     }
     require(Condition(filter: visible, least: 0, most: room))
   }

@@ -61,6 +61,7 @@ final class SetLearner {
   let coder: ContentCoder
   private let diagrams: Diagrams
   private let effects: Effects
+  private let control: UnsafeMutablePointer<SearchControl>
   private let runner: SealedRunner
   private let scan: SuccessorScan
   private let batch: SuccessorBatch
@@ -72,16 +73,18 @@ final class SetLearner {
 
   init(
     _ system: TransitionSystem, _ parts: CompiledParts, _ coder: ContentCoder, _ diagrams: Diagrams,
-    _ filters: MessageFilters, _ effects: Effects, maxCandidates: Int, in memory: ScratchMemory
+    _ filters: MessageFilters, _ effects: Effects, _ control: UnsafeMutablePointer<SearchControl>, maxCandidates: Int,
+    in memory: ScratchMemory
   ) {
     self.system = system
     self.parts = parts
     self.coder = coder
     self.diagrams = diagrams
     self.effects = effects
+    self.control = control
     self.maxCandidates = maxCandidates
     sample = StepSample(system)
-    queries = NetworkQueries(diagrams, filters)
+    queries = NetworkQueries(diagrams, filters, control)
     runner = SealedRunner(parts, coder, sample, queries, in: memory)
     scan = SuccessorScan(system)
     batch = SuccessorBatch(stateWords: coder.stateWords, in: memory)
@@ -96,7 +99,7 @@ final class SetLearner {
 
   var status: Status { Status(rawValue: result[0]).unsafelyUnwrapped }
   var hasConditions: Bool { queries.conditions.count > 0 }
-  private var isStopped: Bool { diagrams.control.pointee.isStopped }
+  private var isStopped: Bool { control.pointee.isStopped }
 
   /// How a network orders its messages in the core of the last `learn`.
   func order(of network: Int) -> MessageNumbers.Order { runner.order(of: network) }
@@ -147,7 +150,6 @@ final class SetLearner {
     load(situation)
     queries.beginRun()
     runCount &+= 1
-    defer { diagrams.control.pointee.isSpeculating = false }
     return runner.instanceCount(of: action).flatMap { hasConditions ? nil : $0 }
   }
 
@@ -161,8 +163,6 @@ final class SetLearner {
 
   private func run(_ job: SealedRunner.Job) -> SealedRunner.Outcome {
     runCount &+= 1
-    // A predicate that fails does not reach the call that ends its speculation.
-    defer { diagrams.control.pointee.isSpeculating = false }
     return runner.run(job)
   }
 

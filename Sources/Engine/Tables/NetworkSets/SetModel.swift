@@ -38,7 +38,7 @@ final class SetModel {
 
     let coder = ContentCoder(numbers, stateWords: system.layout.words, in: memory)
     learner = SetLearner(
-      system, parts, coder, diagrams, filters, effects, maxCandidates: options.maxCandidates, in: memory)
+      system, parts, coder, diagrams, filters, effects, control, maxCandidates: options.maxCandidates, in: memory)
     variants = try Variants(diagrams, filters, learner, maxBytes: maxBytes)
     steps = try SetSteps(diagrams, effects, variants, learner, maxBytes: maxBytes)
     predicates = try PagedList(maxBytes: maxBytes)

@@ -182,6 +182,7 @@ final class SealedRunner {
       }
     }
     body()
+    queries?.endRun()
     ce_answer_network_queries(nil, nil)
     ce_answer_network_filters(nil, nil)
   }

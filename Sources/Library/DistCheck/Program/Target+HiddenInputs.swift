@@ -10,8 +10,11 @@ extension Target {
   ///
   /// - Parameters:
   ///   - searched: The target's system, without reductions.
+  ///   - isBeforeRun: Whether nothing has evaluated the system yet.
   ///   - willTest: Called before the tests begin, if the model needs any.
-  func hiddenInputs(in searched: TransitionSystem, willTest: @escaping () -> Void = {}) -> HiddenInputs.Test {
+  func hiddenInputs(in searched: TransitionSystem, isBeforeRun: Bool = false, willTest: @escaping () -> Void = {})
+    -> HiddenInputs.Test
+  {
     { scope, steps, budget in
       let reference = referenceSystem()
       let difference = reference.flatMap {
@@ -20,7 +23,7 @@ extension Target {
       let system = reference ?? searched
       var found = model.hiddenInputs(
         in: system, scope, steps, within: budget, declare: { try? program.mapped(subject).model },
-        flat: reference != nil && difference == nil ? searched : nil, willTest: willTest)
+        flat: reference != nil && difference == nil ? searched : nil, isBeforeRun: isBeforeRun, willTest: willTest)
       // A hidden input explains the difference, and would be reported for Swift's own collections too.
       if let difference, found.fault == nil { flatCode?.objection = "the rewritten \(difference) has other results" }
       if reference == nil { flatCode?.objection = "the model cannot be set up again" }
@@ -47,8 +50,7 @@ extension Target {
     let budget = SideBudget.current
     // Such a run may well end with Ctrl-C or at its time limit, and has a result even so.
     if !scope.isReachable && budget.isExhausted { budget.allow(.seconds(1)) }
-    if scope.isReachable { system.revealAmbientInputs(within: budget) }
-    let found = hiddenInputs(in: system)(scope, steps, budget)
+    let found = hiddenInputs(in: system, isBeforeRun: scope.isReachable)(scope, steps, budget)
 
     if let fault = found.fault {
       var failure = Event.Failure.evaluation(fault.fault, in: fault.place, model: model)

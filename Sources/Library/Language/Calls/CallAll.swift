@@ -135,6 +135,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
         me.go(Jump(to: retry), in: s, from: old, step)
       })
   }
+  timeOut.isTimeout = true
   timeOut.isFaulty = { method.pendingTargets(of: $1, step, in: $0, depth: ServerTable.maxDepth) != 0 }
 
   var actions = policy.timesOut ? [send, receive, timeOut] : [send, receive]
@@ -208,7 +209,7 @@ extension Endpoint {
   @inlinable
   func note(_ target: Envelope<Address, Bool>, in state: UnsafeMutableRawPointer) {
     if calls(state).pointee.asked.isFull {
-      specificationFailure(EvaluationError.fullCalls, capacity)
+      specificationFailure(full: .calls, capacity: capacity)
     }
     calls(state).pointee.asked.insert(target)
   }

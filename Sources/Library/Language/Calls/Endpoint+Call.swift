@@ -140,6 +140,7 @@ extension Endpoint {
           }
         })
     }
+    timeOut.isTimeout = true
     timeOut.isFaulty = { pendingTargets(of: $1, step, in: $0, depth: ServerTable.maxDepth) != 0 }
 
     let call = ProgramStep(

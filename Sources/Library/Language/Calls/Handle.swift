@@ -87,7 +87,7 @@ public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
       var owed = Envelope(table.pointee.thread, caller: request.caller, port: request.port)
       owed.isLate = request.isLate
       if method.calls(state).pointee.handled.isFull {
-        specificationFailure(EvaluationError.fullHandlers, capacity)
+        specificationFailure(full: .handlers, capacity: capacity)
       }
       method.calls(state).pointee.handled.insert(owed)
       argument.write(request.body, in: &me)

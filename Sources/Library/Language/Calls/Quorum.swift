@@ -81,7 +81,7 @@ public struct Answers<Kind, let size: Int, Reply>: Sequence {
   @inlinable @inline(__always)
   public func makeIterator() -> ElementIterator<size, Reply> {
     var all = Elements<size, Reply>()
-    for index in 0..<size { if let reply = replies.storage[index] { all.append(reply, full: "") } }
+    for index in 0..<size { if let reply = replies.storage[index] { all.appendWithinCapacity(reply) } }
     return ElementIterator(all)
   }
 }

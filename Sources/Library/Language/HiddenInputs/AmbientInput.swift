@@ -85,18 +85,3 @@ enum AmbientInput: CaseIterable {
     }
   }
 }
-
-extension TransitionSystem {
-  /// Evaluates every part in some states. A clock or a random number is tested only once an evaluation has used it, so
-  /// a test that comes before the run needs this.
-  package func revealAmbientInputs(within budget: SideBudget) {
-    guard ProgramTraits.mayReadClock || ProgramTraits.namesRandomNumbers else { return }
-    budget.run(.stateSample, fraction: 0.25) { limit in
-      ValueCache.current.whileComparingCopies {
-        let digest = BehaviourDigest(self)
-        let sample = StateSample(.reachable, of: self, nil, stepLimit: HiddenInputCheck.stepLimit, until: limit)
-        for entry in sample.entries where !limit.isReached { _ = digest.behaviour(in: entry.state) }
-      }
-    }
-  }
-}

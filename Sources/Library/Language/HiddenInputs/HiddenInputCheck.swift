@@ -51,6 +51,9 @@ final class HiddenInputCheck {
   let model: Model
   let system: TransitionSystem
   private(set) var sample: StateSample = StateSample()
+  /// Nil once the sample has been taken.
+  private var collectSample: ((EvaluationLimit) -> StateSample)?
+  private let scope: HiddenInputs.Scope
   private let budget: SideBudget
   private var currentLimit: EvaluationLimit?
   let globals: GlobalVariables?
@@ -65,14 +68,19 @@ final class HiddenInputCheck {
   /// The limit of the test that is running.
   var limit: EvaluationLimit { currentLimit! }
 
+  /// - Parameter flat: A faster version of the system, with which to find the states to test.
   init(
-    _ model: Model, _ system: TransitionSystem, _ scope: HiddenInputs.Scope, _ budget: SideBudget,
-    declare: (() -> Model?)?, taken: TakenInstances?
+    _ model: Model, _ system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample?, _ budget: SideBudget,
+    stepLimit: Int, declare: (() -> Model?)?, flat: TransitionSystem?
   ) {
+    let taken: TakenInstances? = if case .logged = scope { TakenInstances(steps, of: system) } else { nil }
+    let tested = taken?.restricting(system) ?? system
     self.model = model
-    self.system = taken?.restricting(system) ?? system
+    self.system = tested
     self.taken = taken
+    self.scope = scope
     self.budget = budget
+    collectSample = { StateSample(scope, of: flat ?? tested, steps, stepLimit: stepLimit, until: $0) }
     startsWhereModelDoes = (scope.isReachable || scope.isFailure) && system.start == nil
 
     // A field in `constantFields` is compared by identity, so it has to get the closures and objects of the search.
@@ -82,15 +90,26 @@ final class HiddenInputCheck {
     globals = keepsConstants || !ProgramTraits.isAlone ? nil : GlobalVariables.recorded
   }
 
-  /// - Parameters:
-  ///   - tests: In this order, each test rules out a cause that would confuse the later ones.
-  ///   - flat: A faster version of the system, with which to find the states to test.
-  func run(_ tests: [Test], on scope: HiddenInputs.Scope, _ steps: StepSample?, stepLimit: Int, flat: TransitionSystem?)
-    -> HiddenInputs
-  {
-    budget.run(.stateSample, fraction: 0.25) {
-      sample = StateSample(scope, of: flat ?? system, steps, stepLimit: stepLimit, until: $0)
+  /// Evaluates every part in the states of the sample. A clock or a random number is tested only once an evaluation has
+  /// used it, so a check that comes before the run needs this.
+  func revealAmbientInputs() {
+    takeSample { limit in
+      let digest = BehaviourDigest(system)
+      for entry in sample.entries where !limit.isReached { _ = digest.behaviour(in: entry.state) }
     }
+  }
+
+  private func takeSample(then body: (EvaluationLimit) -> Void = { _ in }) {
+    guard let collect = collectSample.take() else { return }
+    budget.run(.stateSample, fraction: 0.25) { limit in
+      sample = collect(limit)
+      body(limit)
+    }
+  }
+
+  /// - Parameter tests: In this order, each test rules out a cause that would confuse the later ones.
+  func run(_ tests: [Test]) -> HiddenInputs {
+    takeSample()
 
     let followers = scope.isReachable && ProgramTraits.hashSeedCount > 0 ? 1 : 0
     for (index, test) in tests.enumerated() where found.fault == nil {

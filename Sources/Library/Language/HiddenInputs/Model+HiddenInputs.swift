@@ -11,24 +11,29 @@ extension Model {
   ///   - declare: Evaluates this model's declaration again. Without it, the initialisers of constants are not tested.
   ///   - earlierUUIDs: The value of `ce_count_fixed_uuids` before the run.
   ///   - flat: The system with flat code, if it has agreed with this one.
+  ///   - isBeforeRun: Whether nothing has evaluated the system yet.
   ///   - willTest: Called before the tests begin, if the model needs any.
   package func hiddenInputs(
     in system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample? = nil,
     within budget: SideBudget = SideBudget(), stepLimit: Int? = nil, declare: (() -> Model?)? = nil,
-    earlierUUIDs: UInt64 = 0, flat: TransitionSystem? = nil, willTest: () -> Void = {}
+    earlierUUIDs: UInt64 = 0, flat: TransitionSystem? = nil, isBeforeRun: Bool = false, willTest: () -> Void = {}
   ) -> HiddenInputs {
+    lazy var check = HiddenInputCheck(
+      self, system, scope, steps, budget, stepLimit: stepLimit ?? HiddenInputCheck.stepLimit, declare: declare,
+      flat: flat)
+    func comparingCopies(_ body: () -> Void) {
+      SystemThread.withLargeStack { ValueCache.current.whileComparingCopies(body) }
+    }
+    if isBeforeRun && (ProgramTraits.mayReadClock || ProgramTraits.namesRandomNumbers) {
+      comparingCopies { check.revealAmbientInputs() }
+    }
+
     let repeatsUUIDs = system.fixedInputs.contains(.fixedRandomNumbers) && ce_count_fixed_uuids() > earlierUUIDs
     let tests = tests(of: system, scope, steps)
     var found = HiddenInputs()
     if !tests.isEmpty {
       willTest()
-      let taken: TakenInstances? = if case .logged = scope { TakenInstances(steps, of: system) } else { nil }
-      found = SystemThread.withLargeStack {
-        ValueCache.current.whileComparingCopies {
-          HiddenInputCheck(self, system, scope, budget, declare: declare, taken: taken)
-            .run(tests, on: scope, steps, stepLimit: stepLimit ?? HiddenInputCheck.stepLimit, flat: flat)
-        }
-      }
+      comparingCopies { found = check.run(tests) }
     }
 
     if repeatsUUIDs { found.warnings.append((location, FixedRandomNumbers.sameUUIDs)) }

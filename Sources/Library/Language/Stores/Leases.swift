@@ -40,7 +40,7 @@ extension StoreServer {
     guard case .put(_, _, _, leased: true) = request.body, !request.isOrphan else { return }
 
     if api.calls(state).pointee.handled.isFull {
-      specificationFailure(EvaluationError.fullLeases, capacity)
+      specificationFailure(full: .leases, capacity: capacity)
     }
     var holder = Envelope(UInt8(truncatingIfNeeded: key.ordinal), caller: request.caller, port: request.port)
     holder.isLate = true

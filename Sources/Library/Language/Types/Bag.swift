@@ -43,7 +43,7 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
   /// Adds one copy of an element. It is an evaluation error if the bag is full.
   @inlinable
   public mutating func insert(_ element: Element) {
-    elements.add(UnusedBytes.cleared(element), isSet: false, full: EvaluationError.fullBag)
+    elements.add(UnusedBytes.cleared(element), isSet: false, full: .bag)
   }
 
   /// Removes one copy of an element. It is an evaluation error if the bag has none.

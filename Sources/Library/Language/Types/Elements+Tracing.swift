@@ -1,4 +1,5 @@
 import CDistCheckEngine
+import DistCheckKernel
 
 // A large set that only grows has nearly as many values as there are states, so the transition cache treats each of its
 // elements as a separate variable. For this, the instrumented copies of these functions report which elements they
@@ -20,7 +21,7 @@ extension Elements {
 
   /// Keeps the elements sorted by their bytes.
   @inlinable
-  mutating func add(_ element: Element, isSet: Bool, full: StaticString) {
+  mutating func add(_ element: Element, isSet: Bool, full: CapacityError.Container) {
     guard Self.canBeSplit else { return insertInOrder(element, isSet: isSet, full: full) }
     withUnsafeMutablePointer(to: &self) { Self.add(element, to: $0, isSet: isSet, full: full) }
   }
@@ -41,7 +42,7 @@ extension Elements {
   }
 
   @inlinable
-  mutating func insertInOrder(_ element: Element, isSet: Bool, full: StaticString) {
+  mutating func insertInOrder(_ element: Element, isSet: Bool, full: CapacityError.Container) {
     let position = position(of: element)
     if !(position.isPresent && isSet) { insert(element, at: position.index, full: full) }
   }
@@ -55,7 +56,7 @@ extension Elements {
   }
 
   @inlinable @inline(never)
-  static func add(_ element: Element, to list: UnsafeMutablePointer<Self>, isSet: Bool, full: StaticString) {
+  static func add(_ element: Element, to list: UnsafeMutablePointer<Self>, isSet: Bool, full: CapacityError.Container) {
     if ce_is_traced && ce_add_element(list, firstWord(element), isSet) { return }
     list.pointee.insertInOrder(element, isSet: isSet, full: full)
   }

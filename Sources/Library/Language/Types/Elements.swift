@@ -48,17 +48,26 @@ struct Elements<let capacity: Int, Element> {
   }
 
   @inlinable
-  mutating func append(_ element: Element, full: StaticString) {
+  mutating func append(_ element: Element, full: CapacityError.Container) {
     let end = count
-    if end == capacity { specificationFailure(full, capacity) }
+    if end == capacity { specificationFailure(full: full, capacity: capacity) }
+    put(element, at: end)
+    count = end &+ 1
+  }
+
+  /// Appends an element for which the caller knows that there is room.
+  @inlinable
+  mutating func appendWithinCapacity(_ element: Element) {
+    let end = count
+    if end == capacity { specificationFailure("a list has no room; this is a bug in distcheck") }
     put(element, at: end)
     count = end &+ 1
   }
 
   @inlinable
-  mutating func insert(_ element: Element, at index: Int, full: StaticString) {
+  mutating func insert(_ element: Element, at index: Int, full: CapacityError.Container) {
     let end = count
-    if end == capacity { specificationFailure(full, capacity) }
+    if end == capacity { specificationFailure(full: full, capacity: capacity) }
     withSlots { slots in
       var slot = end
       while slot > index {
@@ -89,7 +98,7 @@ struct Elements<let capacity: Int, Element> {
   mutating func removeAll(where isRemoved: (Element) -> Bool) {
     let old = self
     self = Elements()
-    for index in 0..<old.count where !isRemoved(old[index]) { append(old[index], full: "") }
+    for index in 0..<old.count where !isRemoved(old[index]) { appendWithinCapacity(old[index]) }
   }
 
   @inlinable

@@ -64,7 +64,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   /// Adds an entry at the end. It is an evaluation error if the log is full.
   @inlinable
   public mutating func append(_ entry: Entry) {
-    elements.append(UnusedBytes.cleared(entry), full: EvaluationError.fullLog)
+    elements.append(UnusedBytes.cleared(entry), full: .log)
   }
 
   /// Removes every entry after an index, if there are any. An index of 0 empties the log.

@@ -136,9 +136,8 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   @inlinable
   public mutating func send(_ message: Message) {
     let message = Self.cleared(message)
-    let full: StaticString = EvaluationError.fullNetwork
     if Elements<capacity, Message>.canBeSplit && markedTransport.isGrowing && !Message.holdsHandles {
-      return elements.add(message, isSet: true, full: full)
+      return elements.add(message, isSet: true, full: .network)
     }
     var index: Int
     if markedTransport.isFIFO {
@@ -149,7 +148,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
       if position.isPresent && markedTransport.isGrowing { return }
       index = position.index
     }
-    elements.insert(message, at: index, full: full)
+    elements.insert(message, at: index, full: .network)
   }
 
   /// Removes one copy of a message from the network. If there are several, it removes the oldest on the link.
@@ -174,7 +173,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
     guard Message.holdsHandles else { return elements.removeAll(where: predicate) }
     let old = elements
     elements = Self.noMessages()
-    for index in 0..<old.count where !predicate(old[index]) { elements.append(old[index], full: "") }
+    for index in 0..<old.count where !predicate(old[index]) { elements.append(old[index], full: .network) }
   }
 
   /// Whether the message at an index can be received next. On a FIFO network, only the oldest message of each link can.

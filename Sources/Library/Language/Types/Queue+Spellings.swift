@@ -66,7 +66,7 @@ extension Queue {
     if position < 0 || position > count {
       specificationFailure("cannot insert at position % of a queue of length %", position, count)
     }
-    elements.insert(UnusedBytes.cleared(element), at: position, full: EvaluationError.fullQueue)
+    elements.insert(UnusedBytes.cleared(element), at: position, full: .queue)
   }
 
   /// Removes the elements that satisfy a predicate.

@@ -45,7 +45,7 @@ public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyabl
   /// Adds an element at the back. It is an evaluation error if the queue is full.
   @inlinable
   public mutating func enqueue(_ element: Element) {
-    elements.append(UnusedBytes.cleared(element), full: EvaluationError.fullQueue)
+    elements.append(UnusedBytes.cleared(element), full: .queue)
   }
 
   /// Removes and returns the front element. It is an evaluation error if the queue is empty.

@@ -39,7 +39,7 @@ public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopy
   /// Adds an element, unless the set already contains it.
   @inlinable
   public mutating func insert(_ element: Element) {
-    elements.add(UnusedBytes.cleared(element), isSet: true, full: EvaluationError.fullSet)
+    elements.add(UnusedBytes.cleared(element), isSet: true, full: .set)
   }
 
   /// Removes an element, if the set contains it.

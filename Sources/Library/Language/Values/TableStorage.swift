@@ -1,3 +1,5 @@
+import CDistCheckEngine
+
 /// The object in which a set or a dictionary keeps its elements. Its fields are part of Swift's stable ABI.
 ///
 /// Reading them directly is several times as fast as an iterator that is not specialised for the element type.
@@ -26,18 +28,7 @@ struct TableStorage {
   /// Calls the body with each occupied bucket, and with the number of such buckets before it.
   @inline(__always)
   func forEachBucket(isSet: Bool, atMost limit: Int = .max, _ body: (_ bucket: Int, _ position: Int) -> Void) {
-    let bitmap = bitmap(isSet: isSet)
-    let count = min(count, limit)
-    var position = 0
-    var word = 0
-    while position < count {
-      var bits = bitmap[word]
-      while bits != 0 && position < count {
-        body(64 &* word &+ bits.trailingZeroBitCount, position)
-        bits &= bits &- 1
-        position &+= 1
-      }
-      word &+= 1
-    }
+    var cursor = ce_first_bucket(bitmap(isSet: isSet))
+    for position in 0..<min(count, limit) { body(ce_next_bucket(&cursor), position) }
   }
 }

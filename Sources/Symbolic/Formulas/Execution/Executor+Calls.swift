@@ -82,6 +82,14 @@ extension Executor {
       return ("a failed precondition", nil)
     }
 
+    if call.name.hasPrefix("$s15DistCheckKernel20specificationFailure4full") {
+      let container = terms.value(try call.term(0)).flatMap { CapacityError.Container(position: Int($0)) }
+      let capacity = terms.value(try call.term(1)).map { "\($0)" } ?? "x"
+      // The optimiser may have merged the calls of several containers. The error then counts as an ordinary one.
+      let template = container?.template.description ?? "a container has no room"
+      return (template.replacing("%", with: capacity), container)
+    }
+
     guard call.name.hasPrefix("$s15DistCheckKernel20specificationFailure"), call.arguments.count > 2 else { return nil }
     let address = try call.term(0)
     let count = terms.value(try call.term(1)) ?? 0
@@ -99,7 +107,7 @@ extension Executor {
       }
       return message + number + pieces[index]
     }
-    return (message, CapacityError.Container(raising: template))
+    return (message, nil)
   }
 
   /// Returns nil if the function is not one of the engine's.

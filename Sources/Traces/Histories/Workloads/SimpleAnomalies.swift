@@ -67,7 +67,7 @@ struct SimpleAnomalies {
     var known: [[Int128]: Bool?] = [:]
     for (index, read) in operations.enumerated()
     where read.call == .read && read.span.isFinal && read.span.outcome == .ok {
-      guard !isStopped() else { return list.gap = Verdict.noTime }
+      guard !isStopped() else { return list.stop() }
       var sum = Int128(history.initialCount)
       var doubtful: [Int128] = []
       for add in adds[read.key] ?? [] where add.span.begin < read.span.end {
@@ -87,7 +87,7 @@ struct SimpleAnomalies {
         } ?? false
       switch isPossible {
       case true?: break
-      case nil where isStopped(): return list.gap = Verdict.noTime
+      case nil where isStopped(): return list.stop()
       case nil: list.undecided["eventual"] = "the adds with unknown outcome have too many possible sums to check"
       case false?:
         list.add("diverged", witness: history.label(index), forbiddenBy: ["eventual"]) {

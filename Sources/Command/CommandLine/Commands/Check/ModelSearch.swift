@@ -26,6 +26,7 @@ struct ModelSearch: Sendable {
 
   func request() async throws -> Request.Check {
     var request = job.search
+    request.options.lacksLLVMTools = compiled.runner.lacksLLVMTools
     if job.checkpoint != nil {
       request.options.checkpoint?.notes = SavedSearch.notes(compiled.runner.file, compiled.model, job)
     }
@@ -49,7 +50,6 @@ struct ModelSearch: Sendable {
     }
 
     report.facts.rewriting = report.facts.rewriting ?? compiled.runner.unusedRewriting
-    report.facts.plan = compiled.runner.restricted(report.facts.plan)
     let reason = Attempt.Reason(report.fault)
     if let fault = report.fault { report.fault = await compiled.explain(fault) }
     if let obstacle = report.facts.networkSets?.obstacle, !obstacle.frames.isEmpty {
