@@ -230,12 +230,18 @@ let coldModules: Set<String> = [
   "AnySize", "CommandLine", "Driving", "Explanations", "Exports", "Messages", "Prover", "Reporting", "Scenarios",
 ]
 
-// A flag that only saves time has to save at least 5%. The shares below are of the processor time for compiling Kernel
-// in a debug build.
+// A flag that only saves time has to save at least 5%. The shares below are of the processor time for compiling one
+// module in a debug build.
 
 /// Compiling a module as a whole, instead of in batches, saves 25%.
 let wholeModuleFlags: [String] = [
   "-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo",
+]
+
+/// Emitting a module's code once, instead of file by file with a hash for reuse and an index of its imports, saves 9%.
+let singleEmissionFlags: [String] = [
+  "-Xfrontend", "-enable-single-module-llvm-emission", "-Xfrontend", "-disable-incremental-llvm-codegen",
+  "-index-ignore-system-modules", "-index-ignore-clang-modules",
 ]
 
 /// The compiler's checks of its own work take 8%.
@@ -251,7 +257,9 @@ func timeSavers(of target: Target, checksAccesses: Bool) -> [SwiftSetting] {
     omittedChecks.flatMap { ["-Xfrontend", $0] } + passes.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
   let isWhole: Bool = !isIncremental && target.type != .executable
   // Debug information takes 11%.
-  let debug: [String] = ["-Xfrontend", "-gnone"] + (isWhole ? wholeModuleFlags : [])
+  var debug: [String] = ["-Xfrontend", "-gnone"] + (isWhole ? wholeModuleFlags : [])
+  // These two modules finish last, when a second thread has a core to itself.
+  if isWhole && !["CommandLine", "EngineTests"].contains(target.shortName) { debug += singleEmissionFlags }
 
   var settings: [SwiftSetting] = [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))]
   // The package manager asks for an incremental build, and the compiler remarks on each whole module that it cannot do

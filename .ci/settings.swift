@@ -3,7 +3,7 @@
 
 /// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
 let engine: Set<String> = [
-  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Reductions", "Runtime", "Search", "System", "Temporal",
+  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Runtime", "Search", "System", "Temporal",
 ]
 let isForDebugger: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
 

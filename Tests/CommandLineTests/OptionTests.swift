@@ -231,6 +231,16 @@ import Testing
     #expect(OptionName.allCases.filter { !words.contains("\($0)") } == [])
   }
 
+  /// A debug build of the argument parser checks this in every run, but CI turns its checks off.
+  @Test func noCommandHasTwoOptionsWithOneName() throws {
+    let commands = try #require(JSON(parsing: Command._dumpHelp()))["command"]["subcommands"].array
+    #expect(commands.count >= Command.configuration.subcommands.count)
+    for command in commands {
+      let names = command["arguments"].array.flatMap { $0["names"].array }.map(\.description)
+      #expect(Set(names).count == names.count, "\(command["commandName"])")
+    }
+  }
+
   @Test func groupsNameOnlyOptionsOfTheirCommand() {
     for case let command as any GroupsOptions.Type in Command.configuration.subcommands {
       let words = Set(command.helpMessage(includeHidden: true).split(whereSeparator: \.isWhitespace))

@@ -63,7 +63,9 @@ import TestSupport
 
       #expect(Array(queue) == array)
       #expect(Array(log) == array)
-      #expect([queue.first, queue.last, log.first] == [array.first, array.last, array.first])
+      #expect(queue.first == array.first)
+      #expect(queue.last == array.last)
+      #expect(log.first == array.first)
       #expect(bytes(of: queue) == bytes(of: Queue<6, Number>(array)))
       #expect(bytes(of: log) == bytes(of: Log<6, Number>(array)))
     }

@@ -89,7 +89,10 @@ import TestSupport
       #expect((merging == nil) == (named == 0b1111))
       guard let merging else { continue }
       let permutations = Permutation.all(4, 1).filter { permutation in
-        (0..<4).allSatisfy { named >> UInt64($0) & 1 == 0 || permutation.a[$0] == $0 }
+        (0..<4).allSatisfy { (node: Int) -> Bool in
+          let bit: UInt64 = named >> UInt64(node) & 1
+          return bit == 0 || permutation.a[node] == node
+        }
       }
       for _ in Scale.first(30, of: 0..<300) {
         let state = State.random(using: &generator)

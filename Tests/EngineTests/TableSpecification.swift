@@ -209,8 +209,8 @@ struct ManyWords: Numbered {
     half = number / 48 == 0 ? Int16.min : 5
   }
   var number: Int {
-    (flag ? 1 : 0) + 2 * ((0..<3).first { stamps[$0] == UInt64.max } ?? 3) + 8 * narrow.value
-      + (signed == -1 ? 0 : 24) + (half == 5 ? 48 : 0)
+    let marked: Int = stamps[0] == .max ? 0 : stamps[1] == .max ? 1 : stamps[2] == .max ? 2 : 3
+    return (flag ? 1 : 0) + 2 * marked + 8 * narrow.value + (signed == -1 ? 0 : 24) + (half == 5 ? 48 : 0)
   }
 }
 

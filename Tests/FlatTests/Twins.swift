@@ -1,5 +1,6 @@
 import CDistCheckEngine
 import DistCheckKernel
+import Foundation
 import TestSupport
 import Testing
 
@@ -120,5 +121,7 @@ private func outcome<Value, Element>(
 func bytes(of value: Any) -> [UInt8] { Array("\(value)".utf8) }
 
 func inOrder(_ elements: some Sequence) -> [[UInt8]] {
-  elements.map(bytes(of:)).sorted { $0.lexicographicallyPrecedes($1) }
+  elements.map(bytes(of:)).sorted {
+    $0.count != $1.count ? $0.count < $1.count : memcmp($0, $1, $0.count) < 0
+  }
 }

@@ -22,7 +22,7 @@ import Testing
     #expect(history.type == .register)
     #expect(operations(history) == ["0: write 1 → ok", "0: write 2 → ?", "1: read → 2", "2: read → 1"])
     #expect(history.span(1).line == 5 && history.span(1).end == .max)
-    #expect(history.times == [1, 2, 3, 4, 5, 6, 7, 8].map { $0 * 1_000_000 })
+    #expect(history.times.elementsEqual(stride(from: 1_000_000, through: 8_000_000, by: 1_000_000)))
 
     let keyed = try read("keys.edn")
     #expect(keyed.type == .casRegister && keyed.remarks.count == 1)

@@ -25,6 +25,9 @@ let package = Package(
     let flags = [
       "-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo",
       "-Xfrontend", "-gnone", "-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none",
+      "-Xfrontend", "-disable-experimental-parser-round-trip", "-Xfrontend", "-disable-llvm-value-names",
+      "-Xfrontend", "-enable-single-module-llvm-emission", "-Xfrontend", "-disable-incremental-llvm-codegen",
+      "-Xllvm", "-sil-disable-pass=mandatory-redundant-load-elimination",
     ]
     target.swiftSettings = [.unsafeFlags(flags, .when(configuration: .debug))]
   }

@@ -127,7 +127,8 @@ import Testing
     #expect(result.distinctStates == subsets.reduce(0, +))
     #expect(result.distinctStates > 1_000_000_000_000)
     // Each letter is in half of the subsets, and all states but those of the last round can send.
-    let losses = (0...3).reduce(0) { $0 + 15 * $1 * subsets[$1] / 2 }
+    var losses = 0
+    for sent in 0...3 { losses += 15 * sent * subsets[sent] / 2 }
     #expect(result.generatedStates == 1 + losses + subsets.dropLast().reduce(0, +))
     #expect(result.facts.networkSets?.cores == 4)
   }
@@ -136,9 +137,9 @@ import Testing
     let result = check(try Mailing(clients: 20, rounds: 3, transport: .fifo.losing).lowered()) {
       $0.exactDepthLimit = .max
     }
-    #expect(
-      result.distinctStates
-        == (1...4).reduce(0) { sum, suffixes in sum + (0..<20).reduce(1) { power, _ in power * suffixes } })
+    var states = 0
+    for suffixes in 1...4 { states += repeatElement(suffixes, count: 20).reduce(1, *) }
+    #expect(result.distinctStates == states)
     #expect(result.distinctStates > 1_000_000_000_000)
     #expect(result.depth == 1 + 3 + 60)
   }

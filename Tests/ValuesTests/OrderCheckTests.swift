@@ -109,8 +109,10 @@ import Testing
     network.send(set, from: 0, to: 2)
 
     #expect(try failure(of: (set, set)) { $0.0.first == $0.1.first } != nil)
-    #expect(try failure(of: Array(repeating: set, count: 9)) { $0[3].first == $0[7].first } != nil)
-    #expect(try failure(of: lists) { $0[1]![0].first == $0[2]![0].first } != nil)
+    func startAlike(_ first: Set<String>, _ second: Set<String>) -> Bool { first.first == second.first }
+    let copies = Array(repeating: set, count: 9)
+    #expect(try failure(of: copies) { startAlike($0[3], $0[7]) } != nil)
+    #expect(try failure(of: lists) { startAlike($0[1]![0], $0[2]![0]) } != nil)
     #expect(try failure(of: network) { $0.choice(at: 0)?.body.first == $0.choice(at: 1)?.body.first } != nil)
     #expect(try failure(of: (Registry(), set)) { $0.0.names.first == "a" } != nil)
 

@@ -50,8 +50,7 @@ struct RandomMail<Payload: MailPayload>: Specification {
 
   /// The same question always gets the same answer.
   private func draw(_ question: Int..., below limit: Int) -> Int {
-    var random = SplitMix64(seed: question.reduce(seed) { $0 &* 31 &+ $1 })
-    return Int(random.next() % UInt64(limit))
+    SplitMix64.answer(to: question, seed: seed, multiplier: 31, below: limit)
   }
 
   private func look(_ question: Int) -> Look { isBlind ? .none : Look.allCases[draw(1, question, below: 5)] }

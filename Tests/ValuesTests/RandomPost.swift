@@ -65,8 +65,7 @@ struct RandomPost<Office: PostOffice>: Specification {
 
   /// The same question always gets the same answer.
   private func draw(_ question: Int..., below limit: Int) -> Int {
-    var random = SplitMix64(seed: question.reduce(seed) { $0 &* 1_000_003 &+ $1 })
-    return Int(random.next() % UInt64(limit))
+    SplitMix64.answer(to: question, seed: seed, multiplier: 1_000_003, below: limit)
   }
 
   func transport(_ network: Int) -> Transport {

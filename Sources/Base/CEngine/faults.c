@@ -20,7 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 #if defined(__linux__)
-#include <sys/auxv.h>
+#include <link.h>
 #endif
 #include <sys/mman.h>
 #include <sys/ucontext.h>
@@ -61,15 +61,32 @@ enum { caughtCount = sizeof caught / sizeof caught[0] };
 static struct sigaction previous[caughtCount];
 static pthread_once_t installation = PTHREAD_ONCE_INIT;
 
-// Whether `image` is the main executable. Source lines are looked up only there, so an address in a shared library
-// would get a wrong line.
-__attribute__((unused)) static bool isProgram(void *image) {
 #if defined(__linux__)
-  Dl_info info;
-  return dladdr((void *)getauxval(AT_PHDR), &info) == 0 || info.dli_fbase == image;
+// Where the main executable is in memory. `dladdr` would tell too, but it searches all symbols of an image in every call.
+static uintptr_t programStart = UINTPTR_MAX, programEnd = 0;
+
+static int noteSegments(struct dl_phdr_info *image, size_t size, void *context) {
+  (void)size, (void)context;
+  for (int k = 0; k < image->dlpi_phnum; k++) {
+    if (image->dlpi_phdr[k].p_type != PT_LOAD) continue;
+    uintptr_t start = image->dlpi_addr + image->dlpi_phdr[k].p_vaddr;
+    if (start < programStart) programStart = start;
+    if (start + image->dlpi_phdr[k].p_memsz > programEnd) programEnd = start + image->dlpi_phdr[k].p_memsz;
+  }
+  return 1;  // the executable comes first
+}
+
+__attribute__((constructor)) static void locateProgram(void) { dl_iterate_phdr(noteSegments, NULL); }
+#endif
+
+// The start of the image that has this code, or 0 if its frame is to be skipped. On Linux, source lines are looked up
+// only in the main executable, so an address in a shared library would get a wrong line.
+__attribute__((unused)) static uintptr_t imageOf(void *code) {
+#if defined(__linux__)
+  return programStart <= (uintptr_t)code && (uintptr_t)code < programEnd ? programStart : 0;
 #else
-  (void)image;
-  return true;
+  Dl_info info;
+  return dladdr(code, &info) == 0 ? 0 : (uintptr_t)info.dli_fbase;
 #endif
 }
 
@@ -99,11 +116,11 @@ void ce_note_frames(ce_fault *fault, uintptr_t at) {
   for (int k = 0; k < count && at != 0; k++)
     if ((uintptr_t)addresses[k] == at) first = k;  // earlier frames belong to the signal handler
   for (int k = first; k < count && fault->frameCount < CE_FRAMES; k++) {
-    Dl_info info;
-    if (dladdr(addresses[k], &info) == 0 || info.dli_fbase == NULL || !isProgram(info.dli_fbase)) continue;
+    uintptr_t image = imageOf(addresses[k]);
+    if (image == 0) continue;
     // Subtract 1, because a return address points just past its call.
     uintptr_t address = (uintptr_t)addresses[k] - (k == first && at != 0 ? 0 : 1);
-    fault->frames[fault->frameCount++] = address - (uintptr_t)info.dli_fbase;
+    fault->frames[fault->frameCount++] = address - image;
   }
 #else
   (void)fault, (void)at;

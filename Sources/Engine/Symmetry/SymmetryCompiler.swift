@@ -275,8 +275,9 @@ struct EnumerationConditions {
 
     for tag in cases.indices where cases[tag].payload != nil {
       let ones = image(payloads[tag], tag)
-      let staysInPlace = (0..<size).allSatisfy {
-        ones[$0] == images[tag][$0] | payloads[tag][$0] && images[tag][$0] & used[$0] == 0
+      let staysInPlace = (0..<size).allSatisfy { (byte: Int) -> Bool in
+        let image = images[tag][byte]
+        return ones[byte] == image | payloads[tag][byte] && image & used[byte] == 0
       }
       guard staysInPlace else { continue }
       let byte = (0..<size).first { k in

@@ -25,7 +25,7 @@ extension DriveReport {
       transitions = wanted.count
       transitionsTaken = wanted.count { edge in all.contains { edge < $0.isTaken.count && $0.isTaken[edge] } }
     } else {
-      for word in all[0].seen.indices { transitionsTaken += all.reduce(0) { $0 | $1.seen[word] }.nonzeroBitCount }
+      transitionsTaken += Self.countOfUnion(all.map(\.seen))
     }
 
     fieldsCompared = all.flatMap(\.fields).map(\.name).withoutRepetitions
@@ -66,6 +66,23 @@ extension DriveReport {
       stopReason = "the driver lists its steps, but the model has no Always, Step, Refines or Returns to check"
     }
     verdict = stopReason == nil ? .agrees : .nothingCompared
+  }
+
+  /// The number of bits that any of the equally long bitmaps has.
+  private static func countOfUnion(_ bitmaps: [[UInt64]]) -> Int {
+    var union = bitmaps[0]
+    var count = 0
+    // This module is not optimised, and `while` is then ten times as fast as `for`.
+    for bitmap in bitmaps {
+      var word = 0
+      count = 0
+      while word < bitmap.count {
+        union[word] |= bitmap[word]
+        count += union[word].nonzeroBitCount
+        word += 1
+      }
+    }
+    return count
   }
 
   private mutating func addNotes(_ all: [Coverage], _ system: TransitionSystem, _ judge: ModelJudge?, isReplay: Bool) {

@@ -107,6 +107,13 @@ def extract(name: str, build: Path) -> list[Symbol]:
         return [json.loads(file.read_bytes()) for file in files]
 
 
+@functools.cache
+def declarations(name: str, build: Path) -> frozenset[tuple[str, str]]:
+    """The owner and the declaration of each symbol of a module."""
+    symbols = (symbol for graph in extract(name, build) for symbol in graph["symbols"])
+    return frozenset((".".join(symbol["pathComponents"][:-1]), declaration(symbol)) for symbol in symbols)
+
+
 def read(names: set[str], build: Path) -> dict[str, Module]:
     graphs = {name: extract(name, build) for name in names}
     paths = {
@@ -115,11 +122,10 @@ def read(names: set[str], build: Path) -> dict[str, Module]:
         for graph in parts
         for symbol in graph["symbols"]
     }
-    modules = {name: Module() for name in names}
+    modules = {name: Module(set(declarations(name, build))) for name in names}
     for name, module in modules.items():
         for graph in graphs[name]:
             for symbol in graph["symbols"]:
-                module.declarations.add((".".join(symbol["pathComponents"][:-1]), declaration(symbol)))
                 if symbol["kind"]["identifier"] == "swift.typealias":
                     module.aliases |= alias(symbol, paths)
             for relation in graph["relationships"]:
@@ -152,13 +158,15 @@ def folders(root: Path, build: Path) -> dict[str, Path]:
     return {name: path for name, path in names.items() if (module_folder(build) / f"{name}.swiftmodule").exists()}
 
 
+@functools.cache
+def exported_directly(folder: Path) -> list[str]:
+    pattern = re.compile(r"^[ \t]*@_exported (?:public )?import (DistCheck\w*)$", re.MULTILINE)
+    return [name for file in folder.rglob("*.swift") for name in pattern.findall(file.read_text())]
+
+
 def exported(name: str, sources: dict[str, Path]) -> set[str]:
     """A module and all that it re-exports."""
-    names = {name}
-    for file in sources[name].rglob("*.swift"):
-        for other in re.findall(r"^\s*@_exported (?:public )?import (DistCheck\w*)$", file.read_text(), re.MULTILINE):
-            names |= exported(other, sources)
-    return names
+    return {name}.union(*(exported(other, sources) for other in exported_directly(sources[name])))
 
 
 def visible(names: set[str], root: Path, build: Path) -> dict[str, Module]:

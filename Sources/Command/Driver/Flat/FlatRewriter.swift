@@ -66,7 +66,8 @@ struct FlatRewriter {
     var copied = 0
     for (index, edit) in edits.sorted(by: { $0.key < $1.key }) {
       let token = code.tokens[index]
-      text += bytes[copied..<token.offset] + (edit.before + (edit.own ?? token.text) + edit.after).utf8
+      text += bytes[copied..<token.offset]
+      text += "\(edit.before)\(edit.own ?? token.text)\(edit.after)".utf8
       copied = token.offset + token.text.utf8.count
     }
     return String(decoding: text + bytes[copied...], as: UTF8.self)
@@ -79,8 +80,8 @@ struct FlatRewriter {
 
   /// The tokens directly between a pair of square brackets.
   private func items(from opener: Int, to closer: Int) -> [Int] {
-    Array(
-      sequence(first: opener + 1) { max($0, closers[$0] ?? code.partners[$0] ?? $0) + 1 }.prefix { $0 < closer })
+    func next(after index: Int) -> Int { max(index, closers[index] ?? code.partners[index] ?? index) + 1 }
+    return Array(sequence(first: opener + 1, next: next).prefix { $0 < closer })
   }
 
   /// Strings and comments are not tokens.

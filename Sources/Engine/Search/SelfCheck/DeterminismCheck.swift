@@ -110,7 +110,7 @@ final class DeterminismCheck {
 
   private func difference(from hashes: [UInt64]) -> Flaw? {
     // The constraint is compared first, because no action is evaluated in a state outside it.
-    if evaluation.isUnfinished { return nil }
+    if evaluation.isUnfinished || memcmp(hashes, evaluation.hashes, 8 * hashes.count) == 0 { return nil }
     return ([evaluation.constraint] + hashes.indices).first { hashes[$0] != evaluation.hashes[$0] }
       .map { .notDeterministic(StateEvaluation.part($0, in: system), in: system) }
   }
