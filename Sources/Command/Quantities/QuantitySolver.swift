@@ -164,7 +164,7 @@ package struct QuantitySolver: Sendable {
     var wanted: [(quantity: Int, head: Quantity.Schedule, numbers: Request.Check.Schedules.Schedule)] = []
     for (index, quantity) in quantities.enumerated() {
       let isAsked = shown.contains(quantity.name)
-      let isShown = showsExpected || report.expectation.outcome != "violates \"\(quantity.name)\""
+      let isShown = showsExpected || !report.expectation.expectsViolation(of: quantity.name)
       for (answer, scheduler) in zip(answers[index], quantity.question.schedulers) {
         guard let value = answer.values.last else { continue }
         let bounds = quantity.question.claims.filter { $0.lower != $0.upper || quantity.question.kind == .almostSurely }
@@ -191,9 +191,8 @@ package struct QuantitySolver: Sendable {
       }
     }
 
-    let states = wanted.flatMap { $0.numbers.paths + $0.numbers.decisions }.flatMap {
-      [$0.start] + $0.steps.map(\.target)
-    }
+    let paths = wanted.flatMap { $0.numbers.paths + $0.numbers.decisions }
+    let states: [Int] = paths.map(\.start) + paths.flatMap(\.steps).map(\.target)
     guard let last = states.max() else { return }
     var request = given
     request.schedules = .init(states: last + 1, schedules: wanted.map(\.numbers))

@@ -126,11 +126,12 @@ extension MutationReport {
 
   package func summary(_ style: Style) -> String {
     let same = count("same")
-    let counts = [
-      (count("noticed"), "noticed"), (same, same == 1 ? "changes nothing" : "change nothing"),
-      (count("unnoticed"), "unnoticed"), (count("unfinished"), "not finished"), (count("untried"), "not tried"),
-    ]
-    let parts = counts.filter { $0.0 > 0 || $0.1 == "unnoticed" }.map { "\($0.0) \($0.1)" }
+    func unlessZero(_ count: Int, _ label: String) -> [String] { count > 0 ? ["\(count) \(label)"] : [] }
+    var parts = unlessZero(count("noticed"), "noticed")
+    parts += unlessZero(same, same == 1 ? "changes nothing" : "change nothing")
+    parts.append("\(count("unnoticed")) unnoticed")
+    parts += unlessZero(count("unfinished"), "not finished")
+    parts += unlessZero(count("untried"), "not tried")
     return "\(mutants.count) \(mutants.count == 1 ? "mutant" : "mutants"): \(parts.joined(separator: ", "))"
       + (notCompiled > 0 ? "; \(notCompiled) more did not compile" : "")
   }

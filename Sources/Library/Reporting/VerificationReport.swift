@@ -300,7 +300,7 @@ extension Hint: CustomStringConvertible {
     case .swappedWithPrevious: "It would fit if this line and the previous one were swapped"
     case .hiddenStep(let step): "It would fit if \(step) had happened before this line"
     case .otherField(let name, let logged, let specified):
-      specified == "another"
+      isAboutParameter
         ? "It would fit if \(name) were not \(logged)" : "It would fit if \(name) were \(specified), not \(logged)"
     case .otherArguments(let step): "It would fit as \(step)"
     }

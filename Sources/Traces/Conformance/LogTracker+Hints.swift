@@ -38,21 +38,24 @@ extension LogTracker {
   /// - Parameter fits: Whether a changed line, and the lines after it, can be followed from the given states.
   func changes(of observation: Observation, lines: Int, fits: (StateSet, Observation) -> Bool) -> [Hint] {
     refreshShown()
-    var kinds = hiddenStep(observation, fits).map { [Hint.Kind.hiddenStep($0)] } ?? []
+    var hints = hiddenStep(observation, fits).map { [Hint(kind: .hiddenStep($0), lines: lines)] } ?? []
 
     for index in observation.fields.indices {
       var relaxed = observation
       let field = relaxed.fields.remove(at: index)
       guard fits(current, relaxed), let specified = firstText(fitting: relaxed, { field.specified($0, $1) })
       else { continue }
-      kinds.append(.otherField(name: field.name, logged: field.logged(), specified: specified))
+      hints.append(
+        Hint(kind: .otherField(name: field.name, logged: field.logged(), specified: specified), lines: lines))
     }
 
     for index in observation.parameters.indices {
       var relaxed = observation
       let field = relaxed.parameters.remove(at: index)
       if fits(current, relaxed) {
-        kinds.append(.otherField(name: field.name, logged: field.logged(), specified: "another"))
+        var hint = Hint(kind: .otherField(name: field.name, logged: field.logged(), specified: "another"), lines: lines)
+        hint.isAboutParameter = true
+        hints.append(hint)
       }
     }
 
@@ -65,10 +68,10 @@ extension LogTracker {
       let step = firstText(fitting: relaxed) { [matcher, shown] before, _ in
         matcher.trail.first.map { shown.title(of: $0, in: before) }
       }
-      if let step { kinds.append(.otherArguments(step: step)) }
+      if let step { hints.append(Hint(kind: .otherArguments(step: step), lines: lines)) }
     }
 
-    return kinds.map { Hint(kind: $0, lines: lines) }
+    return hints
   }
 
   private static let maxTrials = 200

@@ -21,6 +21,8 @@ public struct Violation: Sendable {
   public var anomaly: String?
   /// A one-sentence explanation for the user.
   public var summary: String
+  /// The summary without the edges' reasons, if it includes them.
+  var headline: String?
 
   public struct Edge: Sendable {
     public var from: Int

@@ -117,7 +117,7 @@ struct OptimizerCheck: Sendable {
   }
 
   private static func results(_ details: Details?) -> [String] {
-    (details?.results ?? []).map { $0.title == "value" ? $0.text : "\($0.title): \($0.text)" }
+    (details?.results ?? []).map { $0.title == SpecificationPart.valueKey ? $0.text : "\($0.title): \($0.text)" }
   }
 
   // MARK: Whole searches

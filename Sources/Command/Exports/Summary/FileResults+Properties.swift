@@ -113,8 +113,9 @@ extension FileResults {
       result.unevaluated.append((model, reason))
     case .violated:
       result.marks[model] = report.expectation.isMet ? .failsOnPurpose : .fails
-      let outcome = claim.kind == .deadlock ? "deadlocks" : "violates \"\(claim.name)\""
-      if report.expectation.isMet && report.expectation.outcome == outcome { result.breakers.append(model) }
+      if report.expectation.isMet && report.expectation.expectsViolation(of: claim.name, kind: claim.kind ?? .always) {
+        result.breakers.append(model)
+      }
     case .checked:
       result.marks[model] = .holds
       result.isLimited = result.isLimited || report.isLimited

@@ -22,6 +22,7 @@ struct InformalTrace {
     let meta = JSON.object([
       "format": "ITF", "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
       "source": .string(exhibit.specification), "description": .string("distcheck: \(exhibit.model): \(exhibit.title)"),
+      "generator": "distcheck",
     ])
     let names = [Self.action] + (trace.steps.first?.state.members ?? []).map { Self.unreserved($0.key) }
     let document = JSON.object(["#meta": meta, "vars": .array(names.map { .string($0) }), "states": .array(states)])

@@ -17,6 +17,8 @@ public struct Hint: Equatable {
   public var kind: Kind
   /// The number of lines that would then be accepted, starting with the rejected one.
   public var lines: Int
+  /// Whether the field of `otherField` is an open parameter, for which the specification has no particular value.
+  package var isAboutParameter: Bool = false
 
   package init(kind: Kind, lines: Int) {
     self.kind = kind

@@ -4,6 +4,9 @@ package enum SpecificationPart: Hashable, Sendable {
   case constraint
   case mayStop
 
+  /// The key under which a comparison of two builds lists the result of a predicate.
+  package static let valueKey: String = "value"
+
   package var action: Int? { if case .action(let index) = self { index } else { nil } }
 
   /// The name of the part in messages, such as `action Up` or `property "calm"`.

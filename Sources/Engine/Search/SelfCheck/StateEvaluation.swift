@@ -199,12 +199,13 @@ final class StateEvaluation {
       let before = layout.value(at: state)
       listSteps(of: part) { Value.changes(from: before, to: layout.value(at: $0)).text }
     } else if part == constraint {
-      results.add("value", "\(system.isWithinConstraint(state))")
+      results.add(SpecificationPart.valueKey, "\(system.isWithinConstraint(state))")
     } else if part == mayStop {
-      results.add("value", "\(system.mayStop(state))")
+      results.add(SpecificationPart.valueKey, "\(system.mayStop(state))")
     } else {
       switch system.properties[part - actions].predicate {
-      case .always(let holds), .sometimes(let holds), .possible(let holds): results.add("value", "\(holds(state))")
+      case .always(let holds), .sometimes(let holds), .possible(let holds):
+        results.add(SpecificationPart.valueKey, "\(holds(state))")
       case .step(let holds): listSteps { "\(holds(state, $0))" }
       case .temporal(let property) where property.hasSteps: listSteps { "\(property.letter(state, $0))" }
       case .temporal(let property):

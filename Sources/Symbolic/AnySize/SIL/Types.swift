@@ -31,6 +31,11 @@ final class Types {
 
   init(_ module: SILModule) { self.module = module }
 
+  /// The description of a lower bound on a size.
+  static func condition(_ size: some StringProtocol, atLeast bound: some StringProtocol) -> String {
+    "\(size) ≥ \(bound)"
+  }
+
   /// Runs `body`. Returns nil if the code is refused, or if its types impose new conditions on the sizes. In that case,
   /// the new conditions are discarded.
   func ifHarmless<Value>(_ body: () throws -> Value) -> Value? {
@@ -159,14 +164,14 @@ final class Types {
     case ("Transport", 0): return .transport
     case ("ID", 2):
       let size = try number(arguments[1])
-      demand("\(names[1]) ≥ 1", Term.number(1).isAtMost(size))
+      demand(Self.condition(names[1], atLeast: "1"), Term.number(1).isAtMost(size))
       guard let count = size.literal else { return .scalar(.identity(arguments[0].name, size: size)) }
       fixed.insert("ID<\(names[0].pieces(".").last ?? ""), \(count)>")
       return .scalar(.range(.number(0), .number(count - 1)))
     case ("Bounded", 2):
       let lower = try number(arguments[0])
       let upper = try number(arguments[1])
-      demand("\(names[1]) ≥ \(names[0])", lower.isAtMost(upper))
+      demand(Self.condition(names[1], atLeast: names[0]), lower.isAtMost(upper))
       if lower.literal != nil, upper.literal != nil { fixed.insert("Bounded<\(names[0]), \(names[1])>") }
       return .scalar(.range(lower, upper))
     case ("Subset", 1): return .set(try finite(arguments[0]))
@@ -182,7 +187,7 @@ final class Types {
     case ("Ghost", 1): return try inner(arguments[0])
     case ("Log", 2) where names[0] != "0":
       let capacity = try number(arguments[0])
-      demand("\(names[0]) ≥ 1", Term.number(1).isAtMost(capacity))
+      demand(Self.condition(names[0], atLeast: "1"), Term.number(1).isAtMost(capacity))
       if capacity.literal != nil { fixed.insert("Log<\(names[0]), _>") }
       return .log(capacity: capacity, try inner(arguments[1]))
     case ("ValueSet", 2), ("Network", 2):

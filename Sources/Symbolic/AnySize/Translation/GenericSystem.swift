@@ -126,10 +126,12 @@ package final class GenericSystem {
   package var hasRing: Bool { machine.hasRing }
 
   package var conditions: [String] {
-    let known = machine.types.conditions.keys
-    return Set(known + symbolicSizes.map { "\($0) ≥ 0" }).filter {
-      !$0.hasSuffix(" ≥ 0") || !known.contains($0.dropLast() + "1")
-    }.sorted() + fittingConstants.sorted()
+    var all = Set(machine.types.conditions.keys)
+    for size in symbolicSizes {
+      let weaker = Types.condition(size, atLeast: "0")
+      if all.contains(Types.condition(size, atLeast: "1")) { all.remove(weaker) } else { all.insert(weaker) }
+    }
+    return all.sorted() + fittingConstants.sorted()
   }
 
   /// The facts that are known about the sizes.

@@ -92,8 +92,8 @@ extension HistoryBuilder {
       answers.add(.truth(false), to: function, at: index)
     }
 
-    let hasRemark = remarks.contains { $0.hasPrefix("Errors") }
-    if !hasRemark {
+    if !hasRemarkedOnErrors {
+      hasRemarkedOnErrors = true
       remarks.append(
         "Errors such as \(json.prefix(60)) are treated as results from the store, and are checked. See --error.")
     }

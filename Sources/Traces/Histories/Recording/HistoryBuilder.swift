@@ -23,6 +23,7 @@ struct HistoryBuilder {
   var keys = Names()
   var mixedTypes: MixedTypes = MixedTypes()
   var remarks: [String] = []
+  var hasRemarkedOnErrors: Bool = false
   var calls: [WrittenCall] = []
   var kafka: KafkaReader = KafkaReader()
   var answers: Answers = Answers()

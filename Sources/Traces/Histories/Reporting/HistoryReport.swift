@@ -97,8 +97,5 @@ extension Violation {
   func isSame(as other: Violation) -> Bool { core == other.core && summary == other.summary }
 
   /// The summary without the edges' reasons, for reports that list the edges separately.
-  var summaryBesideEdges: String {
-    let reasons = edges.map(\.reason).joined(separator: "; ")
-    return reasons.isEmpty ? summary : summary.replacing(": \(reasons)", with: "")
-  }
+  var summaryBesideEdges: String { headline ?? summary }
 }

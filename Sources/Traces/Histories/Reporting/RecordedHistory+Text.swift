@@ -27,12 +27,27 @@ extension RecordedHistory {
   /// - Parameter keys: The keys that ``sharedKeys(_:)`` has found relevant. Other accesses or elements are not listed,
   ///   and only their number is shown.
   func parts(_ index: Int, keys: Set<Int32> = []) -> [String] {
+    let listing = listing(index, keys: keys)
+    return listing.items + (listing.omitted > 0 ? [Listing.more(listing.omitted)] : []) + listing.outcome
+  }
+
+  private struct Listing {
+    /// The operation, or the accesses of a transaction.
+    var items: [String]
+    var omitted: Int = 0
+    /// Empty unless a transaction has failed, or may have.
+    var outcome: [String] = []
+
+    static func more(_ count: Int) -> String { "… and \(count) more" }
+  }
+
+  private func listing(_ index: Int, keys: Set<Int32>) -> Listing {
     let transaction: Transaction
     let read: (Int32) -> String
     switch content {
-    case .operations where service == .etcd: return [EtcdStore.text(of: calls[index])]
-    case .operations where workload != nil: return [text(calls[index], span(index).outcome)]
-    case .operations(let operations): return [text(operations[index], elements: keys)]
+    case .operations where service == .etcd: return Listing(items: [EtcdStore.text(of: calls[index])])
+    case .operations where workload != nil: return Listing(items: [text(calls[index], span(index).outcome)])
+    case .operations(let operations): return Listing(items: [text(operations[index], elements: keys)])
     case .registerTransactions(let transactions):
       transaction = transactions[index]
       read = { names[$0] }
@@ -44,14 +59,15 @@ extension RecordedHistory {
     let all = accesses(of: transaction)
     let some = all.count > 4 ? all.filter { keys.contains($0.key) } : []
     let shown = some.isEmpty ? Array(all) : some
-    var parts = shown.isEmpty ? ["nothing"] : shown.map { text($0, read) }
-    if shown.count < all.count { parts.append("… and \(all.count - shown.count) more") }
-    switch transaction.span.outcome {
-    case .ok: break
-    case .failed: parts.append("→ failed")
-    case .unknown: parts.append("→ ?")
-    }
-    return parts
+    let outcome: [String] =
+      switch transaction.span.outcome {
+      case .ok: []
+      case .failed: ["→ failed"]
+      case .unknown: ["→ ?"]
+      }
+    return Listing(
+      items: shown.isEmpty ? ["nothing"] : shown.map { text($0, read) }, omitted: all.count - shown.count,
+      outcome: outcome)
   }
 
   /// The keys on which the given transactions conflict: several access the key, and at least one writes it. For a set,
@@ -91,21 +107,16 @@ extension RecordedHistory {
 
   /// Formats an operation on one line, omitting any accesses that do not fit in `limit` characters.
   public func line(_ operation: Int, limit: Int = 90, keys: Set<Int32> = []) -> String {
-    let parts = parts(operation, keys: keys)
-    var line = parts[0]
-    for (index, part) in parts.enumerated().dropFirst() {
-      let isOutcome = part.hasPrefix("→")
-      if !isOutcome, !part.hasPrefix("…"), line.count + part.count + 2 > limit {
-        // The text may already end with a count of omitted accesses, which has to be included in the new count.
-        let counted = parts[index...].last { $0.hasPrefix("…") }?.split(separator: " ").dropLast().last.flatMap {
-          Int($0)
-        }
-        let rest = parts[index...].count { !$0.hasPrefix("→") && !$0.hasPrefix("…") }
-        return line + ", … and \(rest + (counted ?? 0)) more"
+    let listing = listing(operation, keys: keys)
+    var line = listing.items[0]
+    for (index, item) in listing.items.enumerated().dropFirst() {
+      guard line.count + item.count + 2 <= limit else {
+        return "\(line), \(Listing.more(listing.items.count - index + listing.omitted))"
       }
-      line += (isOutcome ? " " : ", ") + part
+      line += ", " + item
     }
-    return line
+    if listing.omitted > 0 { line += ", " + Listing.more(listing.omitted) }
+    return ([line] + listing.outcome).joined(separator: " ")
   }
 
   private func list(_ number: Int32) -> String {

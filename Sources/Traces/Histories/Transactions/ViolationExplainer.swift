@@ -21,8 +21,10 @@ struct ViolationExplainer {
     violation.core = historyIndices
     violation.anomaly = certainName(of: found.cycle, in: few, isStopped)
     if !found.otherwise.isEmpty {
-      violation.summary +=
+      let otherwise =
         ". The opposite order of writes also fails: " + found.otherwise.map { reason($0, few) }.joined(separator: "; ")
+      violation.summary += otherwise
+      violation.headline? += otherwise
     }
     return violation
   }
@@ -32,9 +34,10 @@ struct ViolationExplainer {
       Violation.Edge(
         from: Int(some.historyIndices[one.source]), to: Int(some.historyIndices[one.target]), reason: reason(one, some))
     }
-    let names = enumerated(edges.map { history.label($0.from) })
+    let headline = enumerated(edges.map { history.label($0.from) }) + " cannot be ordered"
     var violation = Violation(
-      core: edges.map(\.from), summary: "\(names) cannot be ordered: " + edges.map(\.reason).joined(separator: "; "))
+      core: edges.map(\.from), summary: "\(headline): " + edges.map(\.reason).joined(separator: "; "))
+    violation.headline = headline
     violation.edges = edges
     violation.anomaly = anomaly(of: cycle)
     return violation

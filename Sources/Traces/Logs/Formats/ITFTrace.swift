@@ -59,7 +59,11 @@ struct ITFTrace {
       throw LogError("the file is not an ITF trace: it has no \"states\" array", file: name)
     }
     self.states = try states.elements
-    isOurs = (try? document.root["#meta"]["description"].string)?.hasPrefix("distcheck: ") ?? false
+    let meta = document.root["#meta"]
+    // Releases up to 0.4.3 name the tool only in the description.
+    isOurs =
+      (try? meta["generator"].string) == "distcheck"
+      || (try? meta["description"].string)?.hasPrefix("distcheck: ") == true
   }
 
   /// The state's number serves as the line number.
