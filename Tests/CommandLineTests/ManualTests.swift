@@ -19,7 +19,7 @@ import Testing
   }
 
   /// Every page that a help text mentions can be shown, and so can every released help topic.
-  @Test func topics() async throws {
+  @Test(.needs(.fullSize)) func topics() async throws {
     let help = Command._dumpHelp()
     let named = Set(help.matches(of: /distcheck help ([\w-]+)/).map { String($0.1) }).subtracting(["topics"])
     #expect(named.count > 5 && !help.contains("Documentation/"))

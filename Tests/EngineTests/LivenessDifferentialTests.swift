@@ -284,7 +284,7 @@ import TestSupport
   @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 25..<625, smallCount: 6) }
   @Test func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
   @Test func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
-  @Test func systemsWithOneWayBits() throws {
+  @Test(.needs(.fullSize)) func systemsWithOneWayBits() throws {
     try compare(Narrow.self, seeds: 1230..<1830, hasOneWayBits: true)
     try compare(ManyWords.self, seeds: 1800..<2250, hasOneWayBits: true)
   }

@@ -78,7 +78,7 @@ import Testing
   }
 
   /// The action reports more room than it was given, so the engine computes a negative successor count.
-  @Test func aTrapOfTheEngineIsNoEvaluationError() async {
+  @Test(.needs(.fullSize)) func aTrapOfTheEngineIsNoEvaluationError() async {
     let result = await #expect(processExitsWith: .signal(SIGABRT), observing: [\.standardErrorContent]) {
       var system = try chain(to: 3).lowered()
       system.actions[0].expand = { _, buffer, _, _ in
@@ -91,7 +91,7 @@ import Testing
     #expect(errors.contains("a bug in the engine"))
   }
 
-  @Test(arguments: 0...2) func aRankThatDiffersLateIsRefused(odd: Int) throws {
+  @Test(arguments: Scale.first(small: 1, ci: 3, of: 0...2)) func aRankThatDiffersLateIsRefused(odd: Int) throws {
     var rank = -1
     let result = try Ranks(3, batch: 1, credits: 1).check {
       rank += 1

@@ -190,7 +190,7 @@ import Testing
   }
 
   /// The line is longer than the pieces in which it is read, and the strings look like the ends of events.
-  @Test func anArrayOnOneLine() throws {
+  @Test(.needs(.fullSize)) func anArrayOnOneLine() throws {
     let value = String(repeating: #"},{\"a\":1}, "#, count: 3_000)
     let events = (0..<40).map {
       #"{"process":0,"type":"\#($0 % 2 == 0 ? "invoke" : "ok")","f":"write","value":"\#(value)"}"#

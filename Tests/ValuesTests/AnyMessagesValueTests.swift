@@ -97,7 +97,7 @@ import Testing
     var properties: Properties<State> { Always("paid once") { s in s.payments.count < 2 } }
   }
 
-  @Test func theSearchForAnotherViolationEnds() throws {
+  @Test(.needs(.fullSize)) func theSearchForAnotherViolationEnds() throws {
     let result = try check(try Model("", Heartbeats()).lowered(), seed: 0)
     #expect(result.verdict == .inconclusive && result.remarks.contains { $0.text.contains("needs a duplicate of pay") })
   }
@@ -180,7 +180,7 @@ import Testing
   }
 
   /// Generic code copies only the active payload of a generic enum, and leaves garbage in the rest.
-  @Test func aGenericStateKeepsItsMessagesCanonical() throws {
+  @Test(.needs(.fullSize)) func aGenericStateKeepsItsMessagesCanonical() throws {
     let results = try [Ring(names: [4, 5, 6]).lowered(), Ring(names: ["a", "b", "c"]).lowered()].map {
       Checker($0, bounds: Bounds(maxDepth: 4)).check()
     }

@@ -40,7 +40,7 @@ import Testing
       #expect(result.distinctStates == 2)
     }
 
-    @Test func threadsDoNotChangeTheCounts() throws {
+    @Test(.needs(.fullSize)) func threadsDoNotChangeTheCounts() throws {
       let machine = Machine(Holder(field: [String]())) {
         Action("add", each: { s in (0..<4).shuffled() }) { s, _ in
           s.field.count < 5

@@ -50,7 +50,7 @@ import Testing
     GrowthWalk.run(on: try specification.lowered(), attempts: 16_000) { false }?.remark
   }
 
-  @Test func aGrowingFieldIsNamedWithAConstraint() throws {
+  @Test(.needs(.fullSize)) func aGrowingFieldIsNamedWithAConstraint() throws {
     let expected: [(Drift.Field, start: String, condition: String)] = [
       (.term, "nodes.term seems to grow", "s.nodes.allSatisfy { item in item.term <= 4 }"),
       (.balance, "balance seems to fall", "s.balance >= -30"),

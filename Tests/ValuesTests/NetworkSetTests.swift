@@ -133,7 +133,7 @@ import Testing
     #expect(result.facts.networkSets?.cores == 4)
   }
 
-  @Test func eachLinkOfAFIFONetworkHasEverySuffixOfItsLetters() throws {
+  @Test(.needs(.fullSize)) func eachLinkOfAFIFONetworkHasEverySuffixOfItsLetters() throws {
     let result = check(try Mailing(clients: 20, rounds: 3, transport: .fifo.losing).lowered()) {
       $0.exactDepthLimit = .max
     }
@@ -418,7 +418,7 @@ import Testing
   }
 
   /// Each node has not joined, has joined, or has been announced.
-  @Test func aPredicateThatDoesNotEndForAnAbsentMessageKeepsTheSearchExplicit() throws {
+  @Test(.needs(.fullSize)) func aPredicateThatDoesNotEndForAnAbsentMessageKeepsTheSearchExplicit() throws {
     let result = check(try Announcements().lowered()) { _ in }
     #expect(result.verdict == .holds && result.distinctStates == 3 * 3 * 3)
     #expect(result.facts.networkSets?.obstacle?.reason.contains("takes too long") == true)

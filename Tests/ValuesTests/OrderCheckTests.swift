@@ -89,7 +89,7 @@ import Testing
     return try check(machine).fault?.place
   }
 
-  @Test(arguments: 2...Scale.size(small: 5, ci: 8))
+  @Test(arguments: 2...Scale.size(small: 4, ci: 8))
   func everyElementGetsEveryPosition(count: Int) throws {
     for element in 0..<count {
       for position in Set([0, count / 2, count - 1]) {

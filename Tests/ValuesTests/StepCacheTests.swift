@@ -115,7 +115,7 @@ import Testing
     static var models: Models { [] }
   }
 
-  @Test func theCodeRunsOnceForEachCoreAndMessage() throws {
+  @Test(.needs(.fullSize)) func theCodeRunsOnceForEachCoreAndMessage() throws {
     var options = SearchOptions(threads: 1)
     options.tables.use = .always
     let result = Checker(try Requests().lowered(), options: options).check()

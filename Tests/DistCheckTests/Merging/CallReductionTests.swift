@@ -40,7 +40,7 @@ import Testing
     #expect(comparison.plain?.distinctStates == 19 && comparison.reduced?.distinctStates == 4)
   }
 
-  @Test func coveringSavesTheSameStatesOnAnyNumberOfThreads() throws {
+  @Test(.needs(.fullSize)) func coveringSavesTheSameStatesOnAnyNumberOfThreads() throws {
     let read = CallDesign.Instruction.call(
       Request(callee: .get, quorum: 1, attempts: 1, reply: .nothing, timeout: .nothing))
     let design = CallDesign(program: [read, .line(.writeShared)], clients: 2, budget: [.delay: 1])
@@ -144,7 +144,7 @@ import Testing
     #expect(try Checker(system).replay(trace.token).violated == [awakening == .blocksConnection ? "deadlock" : "good"])
   }
 
-  @Test func runsThePlainSearchIfLittleCanBeMerged() throws {
+  @Test(.needs(.fullSize)) func runsThePlainSearchIfLittleCanBeMerged() throws {
     var design = CallDesign(program: [.call(Request(quorum: 2)), .line(.writeShared)], clients: 2)
     let result = try search(design)
     let comparison = try CallComparison(design, maxStates: 2_000)
