@@ -77,6 +77,19 @@ import Testing
     #expect(result.fault?.fault.message.contains("the field flag is still in use") == true)
   }
 
+  /// `explore` words its error by this field.
+  @Test func aFlawKnowsWhetherItIsInAProperty() throws {
+    var system = try chain(to: 3).lowered()
+    var calls = 0
+    let alternates = PropertyTable.Predicate.sometimes { _ in
+      calls += 1
+      return calls % 2 == 0
+    }
+    system.properties = [PropertyTable(name: "", location: SourceLocation(file: "", line: 0), predicate: alternates)]
+    let fault = try #require(Checker(system, options: SearchOptions(threads: 1)).check().fault)
+    #expect(fault.isInProperty && fault.action == nil, "\(fault.place): \(fault.fault.message)")
+  }
+
   /// The action reports more room than it was given, so the engine computes a negative successor count.
   @Test(.needs(.fullSize)) func aTrapOfTheEngineIsNoEvaluationError() async {
     let result = await #expect(processExitsWith: .signal(SIGABRT), observing: [\.standardErrorContent]) {

@@ -8,6 +8,7 @@ package struct Flaw: Equatable {
   package var namesState = false
   /// The index of the action that `place` names, if it names one.
   package var action: Int?
+  package var isInProperty: Bool = false
   package var isEngineBug: Bool = false
 
   package init(place: String, message: String, namesState: Bool = false) {
@@ -19,6 +20,7 @@ package struct Flaw: Equatable {
   package init(in part: SpecificationPart, of system: TransitionSystem, message: String, namesState: Bool = false) {
     self.init(place: part.name(in: system), message: message, namesState: namesState)
     action = part.action
+    isInProperty = part.isProperty
   }
 
   /// A bug in distcheck itself.

@@ -14,6 +14,7 @@ extension Findings {
     if reader.flag() {
       var flaw = Flaw(place: reader.text(), message: reader.text(), namesState: reader.flag())
       flaw.action = reader.optional { $0.number() }
+      flaw.isInProperty = reader.flag()
       flaw.isEngineBug = reader.flag()
       note(flaw, at: Position(&reader))
     }
@@ -28,6 +29,7 @@ extension Findings {
       writer.put(found.0.message)
       writer.put(found.0.namesState)
       writer.put(found.0.action) { $0.put($1) }
+      writer.put(found.0.isInProperty)
       writer.put(found.0.isEngineBug)
       found.at.write(to: &writer)
     }

@@ -202,6 +202,7 @@ struct FindingsReport {
       fault: EvaluationError(message: message, frames: [], isTrap: false), place: flaw.place,
       trace: trace ?? position.flatMap { paths([$0])[0] }.flatMap { try? Trace($0, of: system) },
       action: flaw.action)
+    result.fault?.isInProperty = flaw.isInProperty
   }
 
   // MARK: Evaluation errors
@@ -209,7 +210,7 @@ struct FindingsReport {
   private func locate(_ found: Findings.FailedEvaluation, _ path: Path?) -> CheckResult.Fault {
     func fault(at partName: String, _ trace: Trace?) -> CheckResult.Fault {
       var fault = CheckResult.Fault(fault: found.fault, place: partName, trace: trace, action: found.part.action)
-      if case .property = found.part { fault.isInProperty = true }
+      fault.isInProperty = found.part.isProperty
       return fault
     }
     let partName = found.part.name(in: system)

@@ -56,7 +56,10 @@ final class HiddenInputCheck {
   private let scope: HiddenInputs.Scope
   private let budget: SideBudget
   private var currentLimit: EvaluationLimit?
-  let globals: GlobalVariables?
+  /// Nil if the copies share the global variables, as they must if the specification has started a thread. That thread
+  /// could use a variable while a copy has replaced it. Taking the sample may start one, so this is decided late.
+  private lazy var globals: GlobalVariables? =
+    system.layout.holds(.opaque) || !ProgramTraits.isAlone ? nil : GlobalVariables.recorded
   /// Evaluates the model's declaration again, which runs the initialisers of its constants.
   private let declare: (() -> Model?)?
   /// False if the run may have started in a scenario's last state, or in one from a log mapping.
@@ -84,10 +87,7 @@ final class HiddenInputCheck {
     startsWhereModelDoes = (scope.isReachable || scope.isFailure) && system.start == nil
 
     // A field in `constantFields` is compared by identity, so it has to get the closures and objects of the search.
-    let keepsConstants = system.layout.holds(.opaque)
-    self.declare = keepsConstants ? nil : declare
-    // Another thread could use a variable at the moment at which a copy of the model has replaced it.
-    globals = keepsConstants || !ProgramTraits.isAlone ? nil : GlobalVariables.recorded
+    self.declare = system.layout.holds(.opaque) ? nil : declare
   }
 
   /// Evaluates every part in the states of the sample. A clock or a random number is tested only once an evaluation has
