@@ -1,10 +1,27 @@
 // The flags that only contributors need. `.ci/cached` appends this file to the Package.swift of its copy of the checkout.
 // CONTRIBUTING.md describes the variables.
 
-/// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
+/// The modules in which the tests spend most of their time.
 let engine: Set<String> = [
-  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Runtime", "Search", "System", "Temporal",
+  "AnySize", "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Participants", "Runtime", "Search",
+  "System",
+  "Temporal",
 ]
+
+/// The tests gain mostly from the specialisation of generic code, so the engine is compiled without LLVM's optimiser and
+/// without some of Swift's passes. That saves a third of the time of `-O`.
+func optimization(of target: Target) -> [String] {
+  let common: [String] = ["-DOPTIMIZED", "-Xfrontend", "-disable-llvm-optzns"]
+  // Specifications inline this module, so they should get the same code from it as from an installed copy.
+  if target.shortName == "Language" { return ["-O"] + common }
+
+  let passes: [String] = [
+    "arc-sequence-opts", "bcopts", "compute-escape-effects", "dead-store-elimination", "loop-invariant-code-motion",
+    "redundant-load-elimination", "release-hoisting", "retain-sinking",
+  ]
+  return ["-Osize"] + common + passes.flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
+}
+
 let isForDebugger: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
 
 for target in package.targets where !target.isC {
@@ -12,7 +29,7 @@ for target in package.targets where !target.isC {
   if isForDebugger {
     settings.append(.unsafeFlags(["-Xfrontend", "-g"]))
   } else if engine.contains(target.shortName) {
-    settings.append(.unsafeFlags(["-O", "-DOPTIMIZED"], .when(configuration: .debug)))
+    settings.append(.unsafeFlags(optimization(of: target), .when(configuration: .debug)))
   }
 
   // These modules are optimised, so their assertions would otherwise never run.

@@ -87,7 +87,7 @@ import Testing
     }
     system.properties = [PropertyTable(name: "", location: SourceLocation(file: "", line: 0), predicate: alternates)]
     let fault = try #require(Checker(system, options: SearchOptions(threads: 1)).check().fault)
-    #expect(fault.isInProperty && fault.action == nil, "\(fault.place): \(fault.fault.message)")
+    #expect(fault.part?.property != nil, "\(fault.place): \(fault.fault.message)")
   }
 
   /// The action reports more room than it was given, so the engine computes a negative successor count.

@@ -133,3 +133,11 @@ import Testing
 
   @Test func otherFilesAreRefused() { #expect(ExecutableSymbols(Array("#!/bin/sh\n".utf8), headers: 0) == nil) }
 }
+
+extension ExecutableSymbols {
+  fileprivate init?(_ file: [UInt8], headers: UInt64, onlyVariables: Bool = false) {
+    let symbols = file.withUnsafeBytes { ExecutableSymbols($0, headers: headers, onlyVariables: onlyVariables) }
+    guard let symbols else { return nil }
+    self = symbols
+  }
+}

@@ -81,7 +81,7 @@ __attribute__((constructor)) static void locateProgram(void) { dl_iterate_phdr(n
 
 // The start of the image that has this code, or 0 if its frame is to be skipped. On Linux, source lines are looked up
 // only in the main executable, so an address in a shared library would get a wrong line.
-__attribute__((unused)) static uintptr_t imageOf(void *code) {
+static uintptr_t imageOf(void *code) {
 #if defined(__linux__)
   return programStart <= (uintptr_t)code && (uintptr_t)code < programEnd ? programStart : 0;
 #else
@@ -128,8 +128,8 @@ void ce_note_frames(ce_fault *fault, uintptr_t at) {
 }
 
 uint64_t ce_offset_in_image(uintptr_t address) {
-  Dl_info info;
-  return dladdr((void *)address, &info) == 0 ? 0 : address - (uintptr_t)info.dli_fbase;
+  uintptr_t image = imageOf((void *)address);
+  return image == 0 ? 0 : address - image;
 }
 
 static uintptr_t programCounter(void *context) {

@@ -15,8 +15,27 @@ package enum OwnExecutable {
     #endif
   }
 
+  /// The executable's symbols, or nil if they cannot be read. The file is mapped, because they are a small part of it.
+  ///
+  /// - Parameter areRelative: Whether addresses count from the start of the executable.
+  package static func symbols(onlyVariables: Bool = false, areRelative: Bool = false) -> ExecutableSymbols? {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+    guard descriptor >= 0 else { return nil }
+    defer { close(descriptor) }
+
+    var status = stat()
+    guard let headers, fstat(descriptor, &status) == 0 else { return nil }
+    let size = Int(status.st_size)
+    guard let start = mmap(nil, size, PROT_READ, MAP_PRIVATE, descriptor, 0), start != MAP_FAILED else { return nil }
+    defer { munmap(start, size) }
+
+    return ExecutableSymbols(
+      UnsafeRawBufferPointer(start: start, count: size), headers: areRelative ? headers % UInt64(Pages.size) : headers,
+      onlyVariables: onlyVariables)
+  }
+
   /// The address of the executable's headers in memory: the program headers of ELF, or the header of Mach-O.
-  package static var headers: UInt64? {
+  private static var headers: UInt64? {
     #if canImport(Darwin)
       return _dyld_get_image_header(0).map { UInt64(UInt(bitPattern: $0)) }
     #else

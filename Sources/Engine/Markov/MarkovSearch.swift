@@ -154,7 +154,8 @@ package final class MarkovSearch {
     let name =
       place.quantity.map { "quantity \"\(whole.quantities[$0].question.name)\"" }
       ?? place.action.map { "action \(whole.actions[$0].name)" } ?? "state constraint"
-    return CheckResult.Fault(fault: fault, place: name, trace: trace(to: state), action: place.action)
+    let part = place.action.map(SpecificationPart.action)
+    return CheckResult.Fault(fault: fault, place: name, trace: trace(to: state), part: part)
   }
 
   private func mixture(_ rated: Int, _ plain: Int) -> CheckResult.Fault {

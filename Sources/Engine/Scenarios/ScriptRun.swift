@@ -120,7 +120,7 @@ package final class ScriptRun {
     } catch {
       let trace = try? Trace(execution.path, of: system, failing: choice)
       fault = CheckResult.Fault(
-        fault: error, place: "action \(trace?.steps.last?.title ?? "")", trace: trace, action: choice.action)
+        fault: error, place: "action \(trace?.steps.last?.title ?? "")", trace: trace, part: .action(choice.action))
     }
   }
 

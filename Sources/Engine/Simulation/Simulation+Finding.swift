@@ -32,8 +32,7 @@ extension Simulation {
       violate(system.properties.count, trace)
     case .fault(let part, let fault):
       result.verdict = .specificationError
-      let action: Int? = if case .action(let index) = part { index } else { nil }
-      result.fault = CheckResult.Fault(fault: fault, place: describe(part, trace), trace: trace, action: action)
+      result.fault = CheckResult.Fault(fault: fault, place: describe(part, trace), trace: trace, part: part)
     }
   }
 

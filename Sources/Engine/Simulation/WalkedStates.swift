@@ -51,8 +51,8 @@ final class WalkedStates {
     }
 
     if let fault = result.fault, let trace = fault.trace {
-      let property = temporal.first { SpecificationPart.property($0).name(in: system) == fault.place }
-      return [finding(.fault(fault.fault, WalkSite(part: property.map { .property($0) })), trace)]
+      let part: SpecificationPart? = fault.part?.property.map { .property(temporal[$0]) }
+      return [finding(.fault(fault.fault, WalkSite(part: part)), trace)]
     }
     return zip(temporal, result.properties).compactMap { index, property in
       property.trace.map { finding(.lasso(property: index, $0), $0) }

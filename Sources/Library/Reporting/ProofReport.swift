@@ -59,6 +59,8 @@ public struct ProofReport: Sendable {
   public var failures: [String] = []
   /// The `failures` and `notes` that are about a full network or set of values. Only the command uses them.
   package var capacityRemarks: [String] = []
+  /// The `notes` that name an evaluation error. Only the command uses them.
+  package var errorNotes: [String] = []
   /// Actions that are disabled in every state that satisfies the proved invariants.
   public var idleActions: [String]
   /// The number of action instances. `questions` is the number of SMT queries.
@@ -244,7 +246,7 @@ extension ProofReport: JSONRecord {
     .key("neverEnabled", \.idleActions), .key("steps", \.steps), .key("questions", \.questions),
     .key("seconds", \.seconds), .sparse("anySize", \.anySize),
     .later("excludesFailingSteps", \.excludesFailingSteps), .later("leftOut", \.leftOut),
-    .sparse("capacityRemarks", \.capacityRemarks),
+    .sparse("capacityRemarks", \.capacityRemarks), .sparse("errorNotes", \.errorNotes),
   ]
 
   public var json: JSON { Self.keys.json(of: self) }

@@ -283,6 +283,7 @@ final class Proof {
       let note =
         "a run reaches an evaluation error, and the proof treats the failing step as disabled: \(error)\(exception)"
       if !result.notes.contains(note) { result.notes.append(note) }
+      result.errorNotes.append(note)
       if fault.fault.capacityError?.container.isUnlimitedInProofs ?? false { result.capacityNotes.append(note) }
     }
     if checked.isComplete && checked.fault == nil { findings[index] = Prover.Finding(isViolated: false) }

@@ -66,6 +66,8 @@ public struct Prover {
     public var found: [String] = []
     /// The evaluation errors that the proved invariants do not exclude.
     public var failures: [(action: String, message: String, line: Int?)] = []
+    /// The `notes` that name an evaluation error.
+    package var errorNotes: [String] = []
     /// The elements of `failures`, by index, and the `notes` that are about a full network or set of values.
     package var capacityFailures: [Int] = []
     package var capacityNotes: [String] = []

@@ -70,17 +70,18 @@ extension DriveReport {
 
   /// The number of bits that any of the equally long bitmaps has.
   private static func countOfUnion(_ bitmaps: [[UInt64]]) -> Int {
-    var union = bitmaps[0]
     var count = 0
+    var word = 0
     // This module is not optimised, and `while` is then ten times as fast as `for`.
-    for bitmap in bitmaps {
-      var word = 0
-      count = 0
-      while word < bitmap.count {
-        union[word] |= bitmap[word]
-        count += union[word].nonzeroBitCount
-        word += 1
+    while word < bitmaps[0].count {
+      var union: UInt64 = 0
+      var index = 0
+      while index < bitmaps.count {
+        union |= bitmaps[index][word]
+        index += 1
       }
+      count += union.nonzeroBitCount
+      word += 1
     }
     return count
   }

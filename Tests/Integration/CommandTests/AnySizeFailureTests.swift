@@ -87,6 +87,7 @@ import Testing
   @Test func aReachableEvaluationErrorComesFirst() async throws {
     let outcome = try await prove("-D topic=4")
     #expect(outcome.code == 20 && !outcome.output.contains("exclude that state with a lemma"), "\(outcome)")
+    #expect(outcome.output.ranges(of: "a run reaches an evaluation error").count == 1, "\(outcome)")
 
     let command = try #require(
       outcome.output.firstMatch(of: /"two or many"\n.*fix it first.*\n +replay: distcheck (.*)/))

@@ -25,7 +25,7 @@ import Testing
     struct Hidden: Specification {
       enum Input: Enumeration {
         case none, temporary, twoTemporaries, initialiser, staticConstant, hashValue, global, object, captured, counter
-        case equalHashes, clock, date, uptime, timer, startingTime, cRandom, turns, thread, slow
+        case equalHashes, clock, date, uptime, timer, startingTime, cRandom, turns, thread, threadAndClock, slow
       }
       static let start = ContinuousClock.now
       static let ring = Array(Set(["a", "b", "c"]))
@@ -69,6 +69,7 @@ import Testing
             case .startingTime: (Self.start - ContinuousClock().systemEpoch).components.seconds % 2 == 0
             case .cRandom: Self.number % 2 == 0
             case .turns, .thread: false
+            case .threadAndClock: time(nil) < 0
             case .slow: Array(Set(0..<8)) != Array(Set(0..<8)) && sleep(600) != 0
             }
         }
@@ -76,7 +77,7 @@ import Testing
           turn += 1
           s.isBad = route == 0 && turn % 2 == 0
         }
-        Action("Log") { s in input == .thread } then: { s in Self.queue.async { calls += 1 } }
+        Action("Log") { s in input == .thread || input == .threadAndClock } then: { s in Self.queue.async { calls += 1 } }
       }
       static let number = lrand48()
       static let queue = DispatchQueue(label: "log")
@@ -276,6 +277,13 @@ import Testing
       #expect(outcome.code == 0)
       #expect(outcome.output.contains("were not tested, because the specification starts threads"))
       #expect(outcome.output.contains("`DispatchTime` and their reads of the clock were not tested"))
+    }
+
+    /// For `graph`, the thread starts only while the sample is being taken.
+    @Test(.needs(.linux)) func globalsAreLeftAloneBesideALateThread() async throws {
+      let outcome = try await run("threadAndClock", command: "graph")
+      let text = outcome.output + outcome.errors
+      #expect(outcome.code == 0 && text.contains("because the specification starts threads"), "\(outcome)")
     }
 
     @Test(.needs(.linux)) func bitFieldsAreRefused() async throws {

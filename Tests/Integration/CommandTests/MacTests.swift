@@ -137,11 +137,15 @@ import Testing
   }
 
   @Test func aLaterCompilerGetsNoPrivateFlags() async throws {
-    let manifest = try String(contentsOf: Checkout.root.appending(path: "Package.swift"), encoding: .utf8)
+    func text(_ path: String) throws -> String {
+      try String(contentsOf: Checkout.root.appending(path: path), encoding: .utf8)
+    }
+    // In CI, the manifest ends with the flags for contributors.
+    let manifest = try text("Package.swift").replacing(text(".ci/settings.swift"), with: "")
     try workspace.write("Package.swift", manifest.replacing("compiler(>=6.4)", with: "true"))
     let outcome = try await workspace.shell("swift package dump-package")
 
-    let flags = Set(outcome.output.matches(of: /"(-[^"]*)"/).map(\.1)).subtracting(["-DOPTIMIZED"])
-    #expect(flags == ["-O", "-O2", "-Onone", "-assert-config", "-enforce-exclusivity=unchecked"], "\(outcome.errors)")
+    let flags = Set(outcome.output.matches(of: /"(-[^"]*)"/).map(\.1))
+    #expect(flags == ["-O", "-O2", "-Onone", "-enforce-exclusivity=unchecked"], "\(outcome.errors)")
   }
 }

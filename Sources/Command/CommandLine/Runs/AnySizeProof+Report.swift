@@ -22,7 +22,7 @@ extension AnySizeProof {
             + chosen.runner.replayCommand(chosen.model, constants, command.choice.compilation.companions, token))
       }
       summary.obstacles.insert(contentsOf: lines, at: 0)
-      report.notes.removeAll { $0.contains(error.message) }
+      report.notes.removeAll(where: report.errorNotes.contains)
       return
     }
 

@@ -6,9 +6,8 @@ package struct Flaw: Equatable {
   package var message: String
   /// Whether the report should show the state after the message.
   package var namesState = false
-  /// The index of the action that `place` names, if it names one.
-  package var action: Int?
-  package var isInProperty: Bool = false
+  /// The part that `place` names, if it names one.
+  package var part: SpecificationPart?
   package var isEngineBug: Bool = false
 
   package init(place: String, message: String, namesState: Bool = false) {
@@ -19,8 +18,7 @@ package struct Flaw: Equatable {
 
   package init(in part: SpecificationPart, of system: TransitionSystem, message: String, namesState: Bool = false) {
     self.init(place: part.name(in: system), message: message, namesState: namesState)
-    action = part.action
-    isInProperty = part.isProperty
+    self.part = part
   }
 
   /// A bug in distcheck itself.

@@ -94,14 +94,15 @@ public struct CheckResult {
     public var place: String
     /// The steps that lead to the error. If the last step is the one that failed, it has no state.
     public var trace: Trace?
-    /// The index of the action that failed, if the error happened in an action.
-    package var action: Int?
-    package var isInProperty: Bool = false
+    /// The part that failed, if it is known.
+    package var part: SpecificationPart?
     /// The declaration to blame, if it is not that of `action`.
     package var location: SourceLocation?
 
-    package init(fault: EvaluationError, place: String, trace: Trace? = nil, action: Int? = nil) {
-      self.action = action
+    package var action: Int? { part?.action }
+
+    package init(fault: EvaluationError, place: String, trace: Trace? = nil, part: SpecificationPart? = nil) {
+      self.part = part
       self.fault = fault
       self.place = place
       self.trace = trace

@@ -102,7 +102,8 @@ package final class PlainWalk {
   /// Describes the error that ended the walk in an action. The trace replays the preceding steps in the system `shown`.
   func failure(_ fault: EvaluationError, saying message: String, in shown: TransitionSystem) -> CheckResult.Fault {
     let trace: Trace? = unlessFailing { [path] in try? Trace(path, of: shown) }
-    let place = action.map { SpecificationPart.action($0).name(in: system) } ?? ""
-    return CheckResult.Fault(fault: fault.explained(as: message), place: place, trace: trace, action: action)
+    let part = action.map(SpecificationPart.action)
+    let place = part?.name(in: system) ?? ""
+    return CheckResult.Fault(fault: fault.explained(as: message), place: place, trace: trace, part: part)
   }
 }

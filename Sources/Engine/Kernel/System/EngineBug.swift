@@ -35,9 +35,7 @@ package enum EngineBug {
   /// The executable's symbols, with addresses relative to its start. Nil if the system provides no backtraces or symbol
   /// names.
   private static let symbols: [(name: String, address: UInt64)]? = {
-    guard loadedSymbol("backtrace") != nil, let file = WholeFile.read(OwnExecutable.path),
-      let headers = OwnExecutable.headers,
-      let all = ExecutableSymbols(file, headers: headers % UInt64(Pages.size))?.all, !all.isEmpty
+    guard loadedSymbol("backtrace") != nil, let all = OwnExecutable.symbols(areRelative: true)?.all, !all.isEmpty
     else { return nil }
     return all.sorted { $0.address < $1.address }
   }()

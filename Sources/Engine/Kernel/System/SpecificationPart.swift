@@ -8,7 +8,7 @@ package enum SpecificationPart: Hashable, Sendable {
   package static let valueKey: String = "value"
 
   package var action: Int? { if case .action(let index) = self { index } else { nil } }
-  package var isProperty: Bool { if case .property = self { true } else { false } }
+  package var property: Int? { if case .property(let index) = self { index } else { nil } }
 
   /// The name of the part in messages, such as `action Up` or `property "calm"`.
   package func name(in system: TransitionSystem) -> String {

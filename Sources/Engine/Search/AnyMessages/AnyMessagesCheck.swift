@@ -179,8 +179,7 @@ final class AnyMessagesCheck {
   }
 
   private func fault(of finding: SaturationFinding) -> CheckResult.Fault? {
-    let action: Int? = if case .action(let index) = finding.part { index } else { nil }
-    return finding.error.map { CheckResult.Fault(fault: $0, place: finding.part.name(in: system), action: action) }
+    finding.error.map { CheckResult.Fault(fault: $0, place: finding.part.name(in: system), part: finding.part) }
   }
 
   private func remarkOnUnconfirmed(_ finding: SaturationFinding, _ claim: String) {
@@ -222,7 +221,7 @@ final class AnyMessagesCheck {
     guard let flaw else { return }
 
     let error = EvaluationError(message: flaw.message, frames: [], isTrap: false)
-    result.fault = CheckResult.Fault(fault: error, place: flaw.place, action: flaw.action)
+    result.fault = CheckResult.Fault(fault: error, place: flaw.place, part: flaw.part)
     for index in result.properties.indices where result.properties[index].verdict != .leftOut {
       result.properties[index].verdict = .inconclusive
       result.properties[index].trace = nil

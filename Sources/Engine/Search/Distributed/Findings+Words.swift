@@ -13,8 +13,7 @@ extension Findings {
     if let error = reader.optional({ FailedEvaluation(&$0) }) { note(error) }
     if reader.flag() {
       var flaw = Flaw(place: reader.text(), message: reader.text(), namesState: reader.flag())
-      flaw.action = reader.optional { $0.number() }
-      flaw.isInProperty = reader.flag()
+      flaw.part = reader.optional { SpecificationPart(&$0) }
       flaw.isEngineBug = reader.flag()
       note(flaw, at: Position(&reader))
     }
@@ -28,8 +27,7 @@ extension Findings {
       writer.put(found.0.place)
       writer.put(found.0.message)
       writer.put(found.0.namesState)
-      writer.put(found.0.action) { $0.put($1) }
-      writer.put(found.0.isInProperty)
+      writer.put(found.0.part) { $1.write(to: &$0) }
       writer.put(found.0.isEngineBug)
       found.at.write(to: &writer)
     }
@@ -62,12 +60,30 @@ extension Position {
   }
 }
 
-extension Findings.FailedEvaluation {
+extension SpecificationPart {
   fileprivate init(_ reader: inout WordReader) {
     let kind = reader.number()
     let index = reader.number()
+    self = [.action(index), .property(index), .constraint, .mayStop][kind]
+  }
+
+  fileprivate func write(to writer: inout WordWriter) {
+    let (kind, index) =
+      switch self {
+      case .action(let index): (0, index)
+      case .property(let index): (1, index)
+      case .constraint: (2, 0)
+      case .mayStop: (3, 0)
+      }
+    writer.put(kind)
+    writer.put(index)
+  }
+}
+
+extension Findings.FailedEvaluation {
+  fileprivate init(_ reader: inout WordReader) {
     self.init(
-      part: [.action(index), .property(index), .constraint, .mayStop][kind], at: Position(&reader),
+      part: SpecificationPart(&reader), at: Position(&reader),
       fault: EvaluationError(message: reader.text(), frames: reader.words(), isTrap: reader.flag()))
     fault.signal = reader.optional { Signal(Signal.Kind(rawValue: UInt8($0.number()))!, $0.number(), $0.number()) }
     fault.origin = reader.optional { $0.text() }
@@ -77,15 +93,7 @@ extension Findings.FailedEvaluation {
   }
 
   fileprivate func write(to writer: inout WordWriter) {
-    let (kind, index) =
-      switch part {
-      case .action(let index): (0, index)
-      case .property(let index): (1, index)
-      case .constraint: (2, 0)
-      case .mayStop: (3, 0)
-      }
-    writer.put(kind)
-    writer.put(index)
+    part.write(to: &writer)
     at.write(to: &writer)
     writer.put(fault.message)
     writer.put(fault.frames)

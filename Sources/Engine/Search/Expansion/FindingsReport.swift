@@ -201,17 +201,14 @@ struct FindingsReport {
     result.fault = CheckResult.Fault(
       fault: EvaluationError(message: message, frames: [], isTrap: false), place: flaw.place,
       trace: trace ?? position.flatMap { paths([$0])[0] }.flatMap { try? Trace($0, of: system) },
-      action: flaw.action)
-    result.fault?.isInProperty = flaw.isInProperty
+      part: flaw.part)
   }
 
   // MARK: Evaluation errors
 
   private func locate(_ found: Findings.FailedEvaluation, _ path: Path?) -> CheckResult.Fault {
     func fault(at partName: String, _ trace: Trace?) -> CheckResult.Fault {
-      var fault = CheckResult.Fault(fault: found.fault, place: partName, trace: trace, action: found.part.action)
-      fault.isInProperty = found.part.isProperty
-      return fault
+      CheckResult.Fault(fault: found.fault, place: partName, trace: trace, part: found.part)
     }
     let partName = found.part.name(in: system)
     if case .property(let index) = found.part, case .transition = found.at, let path {
@@ -243,13 +240,13 @@ struct FindingsReport {
       case .failure(let fault):
         let failed = trace(before, failing: choice)
         let place = "action \(failed?.steps.last?.title ?? system.actions[choice.action].name)"
-        found = CheckResult.Fault(fault: fault, place: place, trace: failed, action: choice.action)
+        found = CheckResult.Fault(fault: fault, place: place, trace: failed, part: .action(choice.action))
       case .success(let after):
         guard let after else { break }
         do throws(EvaluationError) { try catchingEvaluationErrors { _ = holds(state, after) } } catch {
           let failed = trace(Path(initial: path.initial, choices: before.choices + [choice]))
-          found = CheckResult.Fault(fault: error, place: "property \"\(property.name)\"", trace: failed, action: nil)
-          found?.isInProperty = true
+          let part = SpecificationPart.property(index)
+          found = CheckResult.Fault(fault: error, place: part.name(in: system), trace: failed, part: part)
         }
       }
       return found == nil

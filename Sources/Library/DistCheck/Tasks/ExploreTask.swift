@@ -59,7 +59,7 @@ struct ExploreTask: ModelTask {
       case .impossible: outcome = .impossible
       case .undecided:
         if let fault {
-          let place = fault.isInProperty && request.property == nil ? "a Show value" : fault.place
+          let place = fault.part?.property != nil && request.property == nil ? "a Show value" : fault.place
           throw .usage("the search stopped because \(place) fails: \(fault.fault.message)")
         }
         outcome = .undecided

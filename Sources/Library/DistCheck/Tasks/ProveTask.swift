@@ -82,6 +82,7 @@ struct ProveTask: ModelTask {
     report.stopReason = result.isStopped ? Self.stopReason : nil
     report.failures = result.failures.map { "\($0.action): \($0.message)\($0.line.map { " (line \($0))" } ?? "")" }
     report.capacityRemarks = result.capacityNotes + result.capacityFailures.map { report.failures[$0] }
+    report.errorNotes = result.errorNotes
     channel.send(.proved(report))
   }
 

@@ -28,8 +28,7 @@ package struct GlobalVariables {
 
   /// Records the variables, if the executable's symbols can be read. Call this before any code of the specification.
   package static func record() {
-    guard recorded == nil, let file = WholeFile.read(OwnExecutable.path), let headers = OwnExecutable.headers,
-      let symbols = ExecutableSymbols(file, headers: headers, onlyVariables: true)?.variables, !symbols.isEmpty
+    guard recorded == nil, let symbols = OwnExecutable.symbols(onlyVariables: true)?.variables, !symbols.isEmpty
     else { return }
 
     var globals = GlobalVariables()

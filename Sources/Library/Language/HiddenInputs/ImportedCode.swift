@@ -27,8 +27,7 @@ package enum ImportedCode {
 
   /// The sorted addresses of the modules' functions. There are none if the executable's symbols cannot be read.
   nonisolated(unsafe) static let functions: UnsafeBufferPointer<ce_code_range> = {
-    guard let file = WholeFile.read(OwnExecutable.path), let headers = OwnExecutable.headers,
-      let symbols = ExecutableSymbols(file, headers: headers)?.all.sorted(by: { $0.address < $1.address })
+    guard let symbols = OwnExecutable.symbols()?.all.sorted(by: { $0.address < $1.address })
     else { return UnsafeBufferPointer(start: nil, count: 0) }
 
     // A symbol begins with the module of its type, and names the module of an extension before an `E`.

@@ -173,7 +173,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
     guard Message.holdsHandles else { return elements.removeAll(where: predicate) }
     let old = elements
     elements = Self.noMessages()
-    for index in 0..<old.count where !predicate(old[index]) { elements.append(old[index], full: .network) }
+    for index in 0..<old.count where !predicate(old[index]) { elements.appendWithinCapacity(old[index]) }
   }
 
   /// Whether the message at an index can be received next. On a FIFO network, only the oldest message of each link can.

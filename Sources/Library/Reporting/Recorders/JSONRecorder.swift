@@ -28,6 +28,7 @@ extension ProofReport {
   fileprivate var published: JSON {
     var copy = self
     copy.capacityRemarks = []
+    copy.errorNotes = []
     for (index, property) in properties.enumerated() {
       copy.properties[index].step = property.step?.withoutPresentation
       copy.properties[index].counterexample = property.counterexample?.withoutPresentation

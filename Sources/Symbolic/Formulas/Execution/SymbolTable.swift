@@ -1,4 +1,3 @@
-import DistCheckRuntime
 import DistCheckSystem
 
 /// The functions and variables of this process, read from the symbol table of its executable.
@@ -8,9 +7,7 @@ struct SymbolTable {
 
   /// Returns nil if the process cannot read its own executable.
   init?() {
-    guard let file = WholeFile.read(OwnExecutable.path), let headers = OwnExecutable.headers,
-      let symbols = ExecutableSymbols(file, headers: headers)
-    else { return nil }
+    guard let symbols = OwnExecutable.symbols() else { return nil }
 
     addresses.reserveCapacity(symbols.all.count)
     names.reserveCapacity(symbols.all.count)

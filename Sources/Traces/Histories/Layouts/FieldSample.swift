@@ -29,6 +29,8 @@ struct FieldSample {
   private(set) var items: [Item] = []
   private(set) var isTable: Bool = false
   private var known: Set<String> = []
+  /// The first name with each plain form.
+  private var spellings: [String: String] = [:]
   private let size: Int
   private var novelty: Novelty = Novelty()
   /// How many of the next items to take.
@@ -102,17 +104,25 @@ struct FieldSample {
     var item: Item = [:]
     for (token, value) in event.members(0).prefix(256) {
       let name = event.shown(token)
-      if known.insert(name).inserted { names.append(name) }
+      if register(name) { names.append(name) }
       guard event.kind(value) != .null else { continue }
 
       let cell = Self.cell(value, event, depth: 0)
       item[name] = cell
       for (inner, part) in zip(cell.names, cell.parts) where nestedNames.count < 256 {
-        if known.insert("\(name).\(inner)").inserted { nestedNames.append("\(name).\(inner)") }
+        if register("\(name).\(inner)") { nestedNames.append("\(name).\(inner)") }
         if part.type != .null { item["\(name).\(inner)"] = part }
       }
     }
     if !item.isEmpty { items.append(item) }
+  }
+
+  /// Returns whether the name is new.
+  private mutating func register(_ name: String) -> Bool {
+    guard known.insert(name).inserted else { return false }
+    let plain = RecordLayout.plain(name)
+    spellings[plain] = spellings[plain] ?? name
+    return true
   }
 
   private static func cell(_ value: EventText.Value, _ event: EventText, depth: Int) -> Cell {
@@ -133,6 +143,6 @@ struct FieldSample {
 
   /// The file's spelling of a name that the user has given, or that is standard.
   func spelling(of name: String) -> String? {
-    known.contains(name) ? name : (names + nestedNames).first { RecordLayout.plain($0) == RecordLayout.plain(name) }
+    known.contains(name) ? name : spellings[RecordLayout.plain(name)]
   }
 }
