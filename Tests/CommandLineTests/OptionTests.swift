@@ -225,7 +225,7 @@ import Testing
     #expect(try ConstantSetting(#"n="a,\"b]",c"#).values == [#""a,\"b]""#, "c"])
   }
 
-  @Test func everyNameIsThatOfAnOption() {
+  @Test(.needs(.fullSize)) func everyNameIsThatOfAnOption() {
     let help = Command.configuration.subcommands.map { $0.helpMessage(includeHidden: true) }.joined()
     let words = Set(help.split(whereSeparator: \.isWhitespace))
     #expect(OptionName.allCases.filter { !words.contains("\($0)") } == [])
@@ -241,7 +241,7 @@ import Testing
     }
   }
 
-  @Test func groupsNameOnlyOptionsOfTheirCommand() {
+  @Test(.needs(.fullSize)) func groupsNameOnlyOptionsOfTheirCommand() {
     for case let command as any GroupsOptions.Type in Command.configuration.subcommands {
       let words = Set(command.helpMessage(includeHidden: true).split(whereSeparator: \.isWhitespace))
       #expect(command.helpGroups.flatMap(\.value).filter { !words.contains("\($0)") } == [], "\(command)")

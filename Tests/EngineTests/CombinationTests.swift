@@ -9,7 +9,7 @@ import TestSupport
 ///
 /// They are symmetric by construction: each rule applies to every node, and can only count the other nodes.
 @Suite(.timed) struct CombinationTests {
-  @Test(arguments: Scale.first(small: 3, ci: 12, of: 0..<240)) func everyCombination(seed: Int) throws {
+  @Test(arguments: Scale.first(small: 1, ci: 12, of: 0..<240)) func everyCombination(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     try compare(RuledNodes(rules: .random(using: &generator)), "seed \(seed)")
   }

@@ -39,7 +39,7 @@ import TestSupport
   }
 
   /// The successors overflow a block, whether they come from one state or from many.
-  @Test func systemsWithManySuccessors() {
+  @Test(.needs(.fullSize)) func systemsWithManySuccessors() {
     for seed in Scale.first(1, of: 0..<60) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 300, fieldCount: 3, using: &generator)

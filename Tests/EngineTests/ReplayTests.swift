@@ -41,9 +41,9 @@ import TestSupport
   }
 
   /// Long paths and large ordinals take several bytes in the token.
-  @Test func longTokens() throws {
+  @Test(.needs(.fullSize)) func longTokens() throws {
     typealias Number = Bounded<0, 60_000>
-    let descent = Scale.size(small: 11, ci: 191)
+    let descent = 191
     let goal = 59_991 - descent
     let system = try Sketch(Number(0)) {
       Action("Far", for: Number.self) { s, k in

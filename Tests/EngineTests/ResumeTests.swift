@@ -97,11 +97,9 @@ import TestSupport
   }
 
   /// Resumes searches that use temporal properties and symmetry reduction.
-  @Test(arguments: Scale.first(1, of: (0..<6).reversed())) func ruledNodes(batch: Int) throws {
+  @Test(.needs(.fullSize), arguments: Scale.first(1, of: (0..<6).reversed())) func ruledNodes(batch: Int) throws {
     var rounds = 0
     for seed in (batch * 12)..<(batch * 12 + 12) {
-      // A plain `swift test` tries only as many seeds as it needs to resume often enough.
-      if Scale.isSmall && seed >= batch * 12 + 3 && rounds > 20 { break }
       var generator = SplitMix64(seed: seed)
       var specification = RuledNodes(rules: .random(using: &generator))
       if generator.chance(0.7) {
@@ -160,7 +158,7 @@ import TestSupport
   }
 
   /// The spilled states are tree-compressed, even if the search resumes without checkpoints or a spill folder.
-  @Test(arguments: Scale.first(1, of: 0..<4)) func treesStayTrees(seed: Int) throws {
+  @Test(.needs(.fullSize), arguments: Scale.first(1, of: 0..<4)) func treesStayTrees(seed: Int) throws {
     let folder = workspace.folder.path
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 2000, fieldCount: 8, using: &generator)

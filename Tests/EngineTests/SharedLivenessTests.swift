@@ -59,7 +59,7 @@ private struct Maze: Specification {
 /// A parallel liveness check gives the same result as a single worker. The graphs have small components, where workers
 /// rarely meet, or large ones, where they meet constantly.
 @Suite(.timed) struct SharedLivenessTests {
-  @Test func asAlone() throws {
+  @Test(.needs(.fullSize)) func asAlone() throws {
     var found = (holds: 0, violated: 0)
     for seed in Scale.first(5, of: 0..<30) {
       let maze = Maze(seed: seed, ways: 1 + seed % 4, back: [0, 1, 4, 30, 3000][seed % 5])

@@ -39,7 +39,7 @@ import Testing
   }
 
   /// The page shows both ends of a long execution. Its size depends on the changes, and not on the size of a state.
-  @Test func longExecutions() throws {
+  @Test(.needs(.fullSize)) func longExecutions() throws {
     var trace = Fixture.trace
     trace.loop = nil
     let rest = try #require(trace.steps.last)

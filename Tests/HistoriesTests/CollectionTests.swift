@@ -27,7 +27,7 @@ import Testing
   @Test(arguments: [15, 40]) func stacks(timeouts: Int) throws { try compare(["push", "pop"], timeouts: timeouts) }
 
   /// Repeated values need the general search, but the cheap checks must agree with it.
-  @Test(arguments: [["add", "add", "remove", "contains", "read"], ["enqueue", "dequeue"]])
+  @Test(.needs(.fullSize), arguments: [["add", "add", "remove", "contains", "read"], ["enqueue", "dequeue"]])
   func repeatedValues(functions: [String]) throws { try compare(functions, maxValues: 2) }
 
   private func compare(_ functions: [String], maxValues: Int = .max, timeouts: Int = 15) throws {

@@ -4,7 +4,7 @@ import Testing
 
 /// Checks histories from simulated stores that provide one isolation level by construction, but not a stronger one.
 @Suite(.timed) struct TransactionModelTests {
-  @Test(arguments: Scale.every(small: 2, of: [RecordedHistory.ObjectType.rwRegister, .listAppend]))
+  @Test(.needs(.fullSize), arguments: [RecordedHistory.ObjectType.rwRegister, .listAppend])
   func construction(type: RecordedHistory.ObjectType) throws {
     for (isolation, level, stronger) in [
       (StoreSimulation.Isolation.serial, "strict-serializable", nil),

@@ -187,9 +187,9 @@ import Testing
     #expect(results.allSatisfy { $0.fault == nil } && results[0].distinctStates == results[1].distinctStates)
   }
 
-  @Test func nodesInDictionariesAreReceivers() throws {
+  @Test(.needs(.fullSize)) func nodesInDictionariesAreReceivers() throws {
     let systems = [try Ring(names: [4, 5, 6]).lowered(), try Ring(names: ["a", "b", "c"]).lowered()]
-    for system in Scale.first(small: 1, ci: 2, of: systems) {
+    for system in systems {
       #expect(Receivers(system).all.count { !$0.elements.isEmpty } == 3)
       let result = try check(system, seed: 0)
       #expect(result.verdict == .holds, "\(result)")

@@ -79,9 +79,9 @@ import Testing
     #expect(verdicts.count >= (Scale.isSmall ? 2 : 4))
   }
 
-  @Test(arguments: [1, 2, 3, 12]) func aSearchContinuesWhenNumbersRunOut(maxValues: Int) throws {
+  @Test(.needs(.fullSize), arguments: [1, 2, 3, 12]) func aSearchContinuesWhenNumbersRunOut(maxValues: Int) throws {
     var givenUp = 0
-    for seed in Scale.first(small: 1, ci: 4, of: 0..<40) {
+    for seed in Scale.first(4, of: 0..<40) {
       let run = Run(seed: seed)
       var thresholds = TableThresholds(rows: .max)
       thresholds.maxValues = maxValues

@@ -160,8 +160,10 @@ import Testing
     #expect(try search(design).facts.hasReducedCalls)
   }
 
-  @Test(arguments: ["(choice)", "(late request)"]) func randomProgramsAgree(using rule: String) throws {
-    let wanted = Scale.size(small: 1, ci: 3) * Scale.factor
+  @Test(.needs(.fullSize), arguments: ["(choice)", "(late request)"]) func randomProgramsAgree(using rule: String)
+    throws
+  {
+    let wanted = 3 * Scale.factor
     var uses = 0
 
     for seed in 0..<18 * Scale.factor where uses < wanted {
