@@ -202,6 +202,19 @@ nonisolated(unsafe) private var sink = 0
     try expect(outcome, kind, place: "property \"invariant\"", steps: 1, lastTitle: "Initial state")
   }
 
+  @Test func inATemporalProperty() throws {
+    let specification = Sketch(0) {
+      Action("Next", fairness: .weak) { s in s = (s + 1) % 4 }
+    } properties: {
+      AlwaysEventually("home") { s in
+        Kind.fullLog.happen(s)
+        return s == 0
+      }
+    }
+    let fault = try #require(try DistCheck.check(specification).fault)
+    #expect(fault.place == "property \"home\"" && fault.trace?.steps.count == 4)
+  }
+
   /// A specification with an evaluation error at `place`. Unlike `Sketch`, it computes its initial states, actions and
   /// assumptions only when the checker asks for them.
   private struct Failing: Specification {

@@ -8,6 +8,7 @@ import Testing
     import DistCheck
 
     struct Overtaking: Specification {
+      var traps = false
       struct Update: NetworkMessage { var version: Int }
       struct State: Variables {
         var sent = 0, stored = 0
@@ -19,13 +20,22 @@ import Testing
           s.sent += 1
           s.network.send(Update(version: s.sent))
         }
-        Action("Store", receiving: \\.network) { s, update in s.stored = update.version }
+        Action("Store", receiving: \\.network) { s, update in
+          s.stored = traps ? [0, 1][update.version] : update.version
+        }
       }
       var properties: Properties<State> { Step("forward") { before, after in after.stored >= before.stored } }
       static var models: Models { Model("any", Overtaking()).anyMessages().mayStopAnywhere() }
     }
 
     """
+
+  @Test func aTrapWithAMessageOfTheRuntimeIsReplayed() async throws {
+    let workspace = try Workspace()
+    try workspace.write("overtaking.swift", Self.overtaking)
+    let outcome = try await workspace.run("overtaking.swift", "-D", "traps=true", "--optimize", "never")
+    #expect(outcome.code == 75 && outcome.output.contains("Store("), "\(outcome)")
+  }
 
   @Test(arguments: ["--checkpoint saved", "--spill spilled", "--strategy depth-first"])
   func anOptionDoesNotBringBackTheBound(option: String) async throws {

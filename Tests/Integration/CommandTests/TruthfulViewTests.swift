@@ -74,6 +74,21 @@ import Testing
     #expect(output.contains("the search stopped because a Show value fails"))
   }
 
+  @Test func aPropertyThatFailsIsNamed() async throws {
+    try workspace.write(
+      "ratio.swift",
+      """
+      import DistCheckSwift
+      struct Ratio: Specification {
+        struct State: Variables { var left = 2 }
+        var actions: Actions<State> { Action("Take") { s in s.left > 0 } then: { s in s.left -= 1 } }
+        var properties: Properties<State> { Always("positive") { s in 2 / s.left > 0 } }
+      }
+      """)
+    let outcome = try await workspace.shell("echo 'f positive' | \"$distcheck\" explore ratio.swift --terminal")
+    #expect(outcome.output.contains("the search stopped because property \"positive\" fails"), "\(outcome)")
+  }
+
   @Test func becauseNamesSetsThatLackSomething() async throws {
     let outcome = try await workspace.run("votes.swift", "--model", "m", "--markdown", "table", "--html", "page")
     #expect(outcome.output.contains("because votes = {} and acks is empty and decided = true\n"))

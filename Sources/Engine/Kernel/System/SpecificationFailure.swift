@@ -69,7 +69,7 @@ public struct EvaluationError: Error, Equatable {
 /// jump. (The body is escaping so that its context is on the heap, where the jump does no harm.)
 ///
 /// Collecting the stack frames of an error takes far longer than a step. Omit them if errors are frequent and not
-/// reported.
+/// reported. A trap then also lacks the message of Swift's runtime.
 package func catchingTraps(wantsFrames: Bool = true, _ body: @escaping () -> Void) throws(EvaluationError) {
   let fault = guarded(body, wantsFrames: wantsFrames)
   if fault.kind != CE_OK { throw EvaluationError(fault) }

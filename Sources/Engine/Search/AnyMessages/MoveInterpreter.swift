@@ -85,7 +85,8 @@ final class MoveInterpreter {
   }
 
   private func errorMessage(of body: @escaping () -> Void) -> String? {
-    do { try catchingTraps(wantsFrames: false, body) } catch { return error.message }
+    // Without its frames, an error would also lack the message of Swift's runtime, which the finding has.
+    do { try catchingTraps(body) } catch { return error.message }
     return nil
   }
 }

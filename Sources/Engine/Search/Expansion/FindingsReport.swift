@@ -214,12 +214,31 @@ struct FindingsReport {
     if case .property(let index) = found.part, case .transition = found.at, let path {
       return locate(inStepProperty: index, path) ?? fault(at: partName, trace(path.dropLast()))
     }
+    if let index = found.part.property, system.properties[index].isTemporal, let path {
+      return fault(at: partName, trace(extended(path, toErrorIn: system.properties[index])))
+    }
     guard case .action = found.part else { return fault(at: partName, path.flatMap { trace($0) }) }
     guard let path else { return fault(at: partName, nil) }
     // If no instance fails when it runs alone, only the state can be reported.
     guard let choice = failing(path) else { return fault(at: partName, trace(path.dropLast())) }
     let failed = trace(path.dropLast(), failing: choice)
     return fault(at: failed.map { "action \($0.steps.last!.title)" } ?? partName, failed)
+  }
+
+  /// The liveness check blames the state that it is expanding, even if a predicate fails in one of its successors.
+  private func extended(_ path: Path, toErrorIn property: PropertyTable) -> Path {
+    func fails(in state: [UInt64]) -> Bool { unlessFailing { property.predicate.atoms.map { $0.value(state) } } == nil }
+    guard let state = trace(path)?.lastState, !fails(in: state) else { return path }
+
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
+    var result = path
+    scan.forEachInstance(of: state) { choice, successor in
+      guard case .success(let after?) = successor, fails(in: after) else { return true }
+      result = Path(initial: path.initial, choices: path.choices + [choice])
+      return false
+    }
+    return result
   }
 
   /// Finds a step on which a step property has an evaluation error. Under symmetry, the last step of the path was taken

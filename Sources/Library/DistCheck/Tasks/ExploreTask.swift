@@ -59,7 +59,8 @@ struct ExploreTask: ModelTask {
       case .impossible: outcome = .impossible
       case .undecided:
         if let fault {
-          let place = fault.part?.property != nil && request.property == nil ? "a Show value" : fault.place
+          let goalName = request.property.map { "property \"\($0)\"" } ?? "a Show value"
+          let place = fault.part?.property == nil ? fault.place : goalName
           throw .usage("the search stopped because \(place) fails: \(fault.fault.message)")
         }
         outcome = .undecided

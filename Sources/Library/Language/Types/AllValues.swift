@@ -1,8 +1,8 @@
 import DistCheckKernel
 
 extension Finite {
-  /// All values, in the order of their ordinals. This works for enums and identities, and for sets, maps and optionals
-  /// with few enough values. `for voters in Node.Set.allValues { … }` iterates over every set of nodes.
+  /// All values, in the order of their ordinals. This works for enums and identities, and for a set, a `Map` or an
+  /// optional with few enough values. `for voters in Node.Set.allValues { … }` iterates over every set of nodes.
   @inlinable
   public static var allValues: AllValues<Self> { AllValues() }
 }
