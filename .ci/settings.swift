@@ -4,8 +4,7 @@
 /// The modules in which the tests spend most of their time.
 let engine: Set<String> = [
   "AnySize", "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Participants", "Runtime", "Search",
-  "System",
-  "Temporal",
+  "System", "Temporal",
 ]
 
 /// The tests gain mostly from the specialisation of generic code, so the engine is compiled without LLVM's optimiser and
