@@ -203,7 +203,13 @@ nonisolated(unsafe) private var sink = 0
   }
 
   @Test func inATemporalProperty() throws {
-    let specification = Sketch(0) {
+    // The predicate would fail after `Leave` too, but that state is outside the constraint.
+    let specification = Sketch(0, constraint: { $0 < 9 }) {
+      Action("Leave") { s in
+        s == 2
+      } then: { s in
+        s = 9
+      }
       Action("Next", fairness: .weak) { s in s = (s + 1) % 4 }
     } properties: {
       AlwaysEventually("home") { s in
@@ -212,7 +218,8 @@ nonisolated(unsafe) private var sink = 0
       }
     }
     let fault = try #require(try DistCheck.check(specification).fault)
-    #expect(fault.place == "property \"home\"" && fault.trace?.steps.count == 4)
+    #expect(fault.place == "property \"home\"")
+    #expect(fault.trace?.steps.dropFirst().map(\.title) == ["Next", "Next", "Next"])
   }
 
   /// A specification with an evaluation error at `place`. Unlike `Sketch`, it computes its initial states, actions and

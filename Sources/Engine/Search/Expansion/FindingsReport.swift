@@ -215,7 +215,7 @@ struct FindingsReport {
       return locate(inStepProperty: index, path) ?? fault(at: partName, trace(path.dropLast()))
     }
     if let index = found.part.property, system.properties[index].isTemporal, let path {
-      return fault(at: partName, trace(extended(path, toErrorIn: system.properties[index])))
+      return fault(at: partName, trace(adjusted(path, to: found.fault, in: system.properties[index])))
     }
     guard case .action = found.part else { return fault(at: partName, path.flatMap { trace($0) }) }
     guard let path else { return fault(at: partName, nil) }
@@ -225,10 +225,21 @@ struct FindingsReport {
     return fault(at: failed.map { "action \($0.steps.last!.title)" } ?? partName, failed)
   }
 
-  /// The liveness check blames the state that it is expanding, even if a predicate fails in one of its successors.
-  private func extended(_ path: Path, toErrorIn property: PropertyTable) -> Path {
-    func fails(in state: [UInt64]) -> Bool { unlessFailing { property.predicate.atoms.map { $0.value(state) } } == nil }
-    guard let state = trace(path)?.lastState, !fails(in: state) else { return path }
+  /// The path to the first state in which a temporal property's predicate has the error. The liveness check blames the
+  /// state that it is expanding, even if the predicate fails in one of its successors.
+  private func adjusted(_ path: Path, to fault: EvaluationError, in property: PropertyTable) -> Path {
+    func fails(in state: [UInt64]) -> Bool {
+      do {
+        try catchingTraps { [system] in
+          if system.isWithinConstraint(state) { for atom in property.predicate.atoms { _ = atom.value(state) } }
+        }
+      } catch { return error.message == fault.message }
+      return false
+    }
+    guard let states = try? path.states(in: system), let state = states.last else { return path }
+    if let length = states.firstIndex(where: fails) {
+      return Path(initial: path.initial, choices: Array(path.choices.prefix(length)))
+    }
 
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
