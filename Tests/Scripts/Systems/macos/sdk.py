@@ -48,7 +48,7 @@ AUTORELEASING_POINTER: str = """
 # The patterns in an interface of Linux's standard library that macOS needs replaced.
 INTERFACE_EDITS: dict[str, str] = {
     r"-target \S+": f"-target {TARGET}",
-    # No code is generated, so the bodies of inlinable functions are not needed. They would take nine tenths of the time.
+    # No code is generated, so inlinable functions need no bodies. These would take nine tenths of the time.
     " -O ": " -Onone -experimental-skip-all-function-bodies ",
     " -static ": " ",
     "Glibc": "Darwin",
