@@ -83,6 +83,7 @@ import Testing
         struct State: Variables { var left = 2 }
         var actions: Actions<State> { Action("Take") { s in s.left > 0 } then: { s in s.left -= 1 } }
         var properties: Properties<State> { Always("positive") { s in 2 / s.left > 0 } }
+        static var models: Models { Model("ratio", Ratio()) }
       }
       """)
     let outcome = try await workspace.shell("echo 'f positive' | \"$distcheck\" explore ratio.swift --terminal")
