@@ -5,60 +5,24 @@
 
 #include <time.h>
 
-#include "ambient.h"
-#include "frames.h"
+#include "once.h"
+#include "reads.h"
 #include "rebinding.h"
 #include "trials.h"
 #include "watch.h"
 
 #define BILLION INT64_C(1000000000)
 
-/// How often the code at one site, which is a hash of its callers, has read a clock or drawn a random number.
-typedef struct {
-  uint64_t site;
-  uint64_t count;
-} read_count;
-
 static _Thread_local ce_clock current;
-static _Thread_local bool hasAmbientRead;
-static _Thread_local bool hasNotableRead;
-static _Thread_local read_count readCounts[256];
-static bool hasReadClock;
 static bool hasReadStartingTime;
 static bool hasStartedThread;
 static int (*realClock)(clockid_t, struct timespec *) = clock_gettime;
 
 ce_clock *ce_current_clock(void) { return &current; }
 
-bool ce_has_read_clock(void) { return __atomic_load_n(&hasReadClock, __ATOMIC_RELAXED); }
-
 bool ce_has_read_starting_time(void) { return __atomic_load_n(&hasReadStartingTime, __ATOMIC_RELAXED); }
 
 bool ce_has_started_thread(void) { return __atomic_load_n(&hasStartedThread, __ATOMIC_RELAXED); }
-
-void ce_note_ambient_read(void) {
-  hasAmbientRead = true;
-  void *callers[10];
-  uint64_t site = 0;
-  for (int k = ce_return_addresses(callers, 10); k > 0; k--) site = (site ^ (uintptr_t)callers[k - 1]) * 0x9E3779B97F4A7C15;
-  // A site that takes the entry of another starts to count again, so a collision never hides a first read.
-  read_count *entry = &readCounts[site >> 56];
-  if (entry->site != site) *entry = (read_count){.site = site};
-  entry->count += 1;
-  if ((entry->count & (entry->count - 1)) == 0) hasNotableRead = true;
-}
-
-bool ce_take_notable_read(void) {
-  bool result = hasNotableRead;
-  hasNotableRead = false;
-  return result;
-}
-
-bool ce_take_ambient_read(void) {
-  bool result = hasAmbientRead;
-  hasAmbientRead = false;
-  return result;
-}
 
 static int64_t real_time(clockid_t id) {
   struct timespec time = {0};
@@ -101,8 +65,6 @@ static void note_starting_times(void) {
     startingTimes[id] = isOfProcessor || time < 0 ? 0 : time - time % BILLION;
   }
 }
-
-int64_t ce_starting_date(void) { return ce_intercept_clocks() ? startingTimes[CLOCK_REALTIME] : 0; }
 
 // MARK: Waiting
 
@@ -169,19 +131,6 @@ static int intercept_condition_wait(pthread_cond_t *condition, pthread_mutex_t *
 
 // MARK: Reading
 
-/// Returns how far from the starting time this read of a step or a property is.
-static int64_t note_read(void) {
-  set_flag(&hasReadClock);
-  ce_note_ambient_read();
-  int64_t position = current.position++;
-  if (current.watchedRead == current.position) {
-    current.read = (ce_fault){.isInEvaluation = true};
-    ce_note_frames(&current.read, 0);
-  }
-  if (!current.isFixed || (current.movedRead >= 0 && current.movedRead != position)) return 0;
-  return current.offset + current.tick * (position < 64 ? position : 64);
-}
-
 static bool is_in_dispatch(void *code) {
   Dl_info info;
   return dladdr(code, &info) != 0 && info.dli_fname != NULL && strstr(info.dli_fname, "libdispatch") != NULL;
@@ -193,18 +142,15 @@ static int intercept_clock(clockid_t id, struct timespec *result) {
   if (status != 0 || id < 0 || id >= clockCount || !(isInSetup || is_evaluating())) return status;
 
   if (isInSetup) set_flag(&hasReadStartingTime);
-  int64_t shift = isInSetup ? 0 : note_read();
-  if (!isInSetup && !current.isFixed) return status;
+  ce_note_read(CE_READS_CLOCK);
+  int64_t shift = isInSetup ? 0 : current.offset;
+  if (!isInSetup && shift == 0) return status;
 
-  // Code may rely on a monotonic clock never being earlier than a time that it has stored.
   bool isDate = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
-  if (shift < 0 && !isDate && ce_has_read_starting_time()) shift = 0;
   // Dispatch hands its deadlines to other threads, which would wait for the real clock to reach them.
   if (shift != 0 && ce_has_started_thread() && is_in_dispatch(__builtin_return_address(0))) shift = 0;
 
-  // Dispatch takes a time of 0 or 1 ns for "forever", and a wait until then would never end.
-  const int64_t earliest = 1000;
-  int64_t time = shift < 0 && startingTimes[id] + shift < earliest ? earliest : startingTimes[id] + shift;
+  int64_t time = startingTimes[id] + shift;
   waiting *state = waiting_of_this_evaluation();
   if (++state->reads > mostReads) begin_waiting();
   if (state->start != 0) time += ce_real_time() - state->start;
@@ -243,12 +189,10 @@ static int intercept_timespec(struct timespec *result, int base) {
 
 // MARK: Initialisers and threads
 
-static void (*realOnce)(void *, void (*)(void *), void *);
-
 /// Swift initialises a global or a static variable on its first use, which may be in a step.
 static void intercept_once(void *token, void (*initialize)(void *), void *context) {
   current.setupDepth += 1;
-  realOnce(token, initialize, context);
+  ce_run_once(token, initialize, context);
   current.setupDepth -= 1;
 }
 
@@ -273,13 +217,14 @@ static void install(void) {
   realSleep = dlsym(RTLD_DEFAULT, "nanosleep");
   realSemaphoreWait = dlsym(RTLD_DEFAULT, "sem_timedwait");
   realConditionWait = dlsym(RTLD_DEFAULT, "pthread_cond_timedwait");
-  realOnce = dlsym(RTLD_DEFAULT, "swift_once");
+  ce_once realOnce = dlsym(RTLD_DEFAULT, "swift_once");
   realThread = dlsym(RTLD_DEFAULT, "pthread_create");
   if (clock == NULL || realSleep == NULL || realOnce == NULL || realThread == NULL) return;
   if (realSemaphoreWait == NULL || realConditionWait == NULL) return;
 
   realClock = clock;
   note_starting_times();
+  ce_prepare_once(realOnce);
   // The variables of a specification and of the modules that it imports are in the executable.
   isIntercepted = ce_rebind("swift_once", (const void *)intercept_once, (const void *)getauxval(AT_PHDR)) &&
                   ce_rebind("nanosleep", (const void *)intercept_sleep, NULL) &&
@@ -301,6 +246,4 @@ bool ce_intercept_clocks(void) {
 }
 #else
 bool ce_intercept_clocks(void) { return false; }
-
-int64_t ce_starting_date(void) { return 0; }
 #endif

@@ -5,6 +5,7 @@
 #include "cengine.h"
 #include "clocks.h"
 #include "frames.h"
+#include "once.h"
 #include "randomness.h"
 #include "standins.h"
 #include "trials.h"
@@ -149,6 +150,7 @@ static uintptr_t programCounter(void *context) {
 
 static _Noreturn void jumpOut(guard *here) {
   ce_end_accesses(here->access);
+  ce_abandon_initializers(here);
   ce_current_randomness()->isFixed = here->fixesRandomness;
   ce_current_clock()->setupDepth = here->setupDepth;
   *ce_current_recorder() = here->recorder;

@@ -9,6 +9,14 @@ enum { ARENA_BYTES = 32 << 20, BLOCK_BYTES = 64 << 10 };
 
 const ce_flat ce_no_elements = {.elements = (void *)(uintptr_t)&ce_no_elements, .lifetime = CE_FOR_EVER};
 _Thread_local ce_arena ce_arena_of_thread;
+_Thread_local ce_order ce_order_of_thread;
+bool ce_distrusts_closures;
+static uint64_t scopeCount;
+
+void *ce_reveal_elements(ce_flat *contents) {
+  if (contents->flags & CE_HAS_NO_ORDER && !ce_order_of_thread.isQuiet) ce_order_of_thread.isSeen = true;
+  return ce_stored_elements(contents);
+}
 
 static void *allocate_or_signal(size_t size) {
   void *memory = malloc(size);
@@ -31,7 +39,7 @@ void *ce_allocate_beyond_arena(ptrdiff_t size) {
 
 ce_arena ce_begin_constants(void) {
   ce_arena earlier = ce_arena_of_thread;
-  ce_arena_of_thread = (ce_arena){.lifetime = CE_FOR_EVER};
+  ce_arena_of_thread = (ce_arena){.lifetime = CE_FOR_EVER, .scope = ce_add(&scopeCount, 1) + 1};
   return earlier;
 }
 

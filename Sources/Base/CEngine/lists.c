@@ -3,18 +3,20 @@
 #include <string.h>
 
 #include "records.h"
+#include "thread_memory.h"
 
 enum { PREFIX_BITS = 13 };
 
 // The number that `ce_hash_bytes` gives the bytes of the entries. Each word of that hash has to wait for the one before.
 // Most lists begin like a recent one, so each thread remembers what an entry has made of a hash.
 static uint64_t number_of(const ce_place *entries, ptrdiff_t count, ptrdiff_t stride) {
-  static _Thread_local struct {
+  static _Thread_local void *memory;
+  struct {
     uint64_t before;
     uint64_t after;
     ce_place entry;
     uint32_t releaseCount;
-  } steps[1 << PREFIX_BITS];
+  } *steps = ce_thread_memory(&memory, sizeof *steps << PREFIX_BITS);
 
   uint32_t releaseCount = (uint32_t)ce_pool_of_process.releaseCount;
   uint64_t hash = ce_scramble(ce_scramble(0) + (uint64_t)(count * stride));
@@ -64,22 +66,28 @@ static bool has_entries(const ce_content *content, const ce_place *entries, ptrd
 
 enum { RECENT_BITS = 14 };
 
-static _Thread_local struct {
+typedef struct {
   uint64_t releaseCount;
   struct {
     uint32_t hash;
     ce_place place;
   } entries[1 << RECENT_BITS];
-} recent;
+} recent_table;
+
+static inline recent_table *recent_of_thread(void) {
+  static _Thread_local void *memory;
+  return ce_thread_memory(&memory, sizeof(recent_table));
+}
 
 static const ce_content *find_recent(uint64_t hash, const ce_place *entries, ptrdiff_t count, ptrdiff_t stride) {
-  if (recent.releaseCount != ce_pool_of_process.releaseCount) {
-    memset(&recent, 0, sizeof recent);
-    recent.releaseCount = ce_pool_of_process.releaseCount;
+  recent_table *recent = recent_of_thread();
+  if (recent->releaseCount != ce_pool_of_process.releaseCount) {
+    memset(recent, 0, sizeof *recent);
+    recent->releaseCount = ce_pool_of_process.releaseCount;
   }
   size_t index = hash >> (64 - RECENT_BITS);
-  if (recent.entries[index].hash != (uint32_t)hash || recent.entries[index].place == 0) return NULL;
-  const ce_content *known = ce_record(&ce_pool_of_process, recent.entries[index].place);
+  if (recent->entries[index].hash != (uint32_t)hash || recent->entries[index].place == 0) return NULL;
+  const ce_content *known = ce_record(&ce_pool_of_process, recent->entries[index].place);
   return lists(known, entries, count, stride) ? known : NULL;
 }
 
@@ -89,8 +97,9 @@ static const ce_content *keep(ce_content header, uint64_t hash, const ce_place *
   if (place == 0) place = ce_add_record(pool, header, 0, entries);
   if (place == 0 || !has_entries(ce_record(pool, place), entries, header.size / header.stride, header.stride)) return NULL;
 
-  recent.entries[hash >> (64 - RECENT_BITS)].hash = (uint32_t)hash;
-  recent.entries[hash >> (64 - RECENT_BITS)].place = place;
+  recent_table *recent = recent_of_thread();
+  recent->entries[hash >> (64 - RECENT_BITS)].hash = (uint32_t)hash;
+  recent->entries[hash >> (64 - RECENT_BITS)].place = place;
   return ce_record(pool, place);
 }
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "records.h"
+#include "thread_memory.h"
 
 // The tags that give pieces their numbers.
 #define PIECE_TAG UINT64_MAX
@@ -87,13 +88,18 @@ static ce_place intern(ce_pool *pool, uint64_t tag, const void *bytes, size_t si
 // shared pool, by a hash that is several times as fast as their numbers. The bytes of a candidate are always compared.
 enum { RECENT_BITS = 13 };
 
-static _Thread_local struct {
+typedef struct {
   uint64_t releaseCount;
   struct {
     uint32_t hash;
     ce_place place;
   } entries[1 << RECENT_BITS];
-} recent;
+} recent_table;
+
+static inline recent_table *recent_of_thread(void) {
+  static _Thread_local void *memory;
+  return ce_thread_memory(&memory, sizeof(recent_table));
+}
 
 // The multiplications do not wait for each other, as those of `ce_hash_bytes` do.
 static inline uint64_t quick_hash(uint64_t tag, const uint8_t *bytes, size_t size) {
@@ -112,21 +118,22 @@ static inline uint64_t quick_hash(uint64_t tag, const uint8_t *bytes, size_t siz
 
 static inline ce_place intern_recent(uint64_t tag, const void *bytes, size_t size) {
   ce_pool *pool = &ce_pool_of_process;
-  if (recent.releaseCount != pool->releaseCount) {
-    memset(&recent, 0, sizeof recent);
-    recent.releaseCount = pool->releaseCount;
+  recent_table *recent = recent_of_thread();
+  if (recent->releaseCount != pool->releaseCount) {
+    memset(recent, 0, sizeof *recent);
+    recent->releaseCount = pool->releaseCount;
   }
 
   uint64_t hash = quick_hash(tag, bytes, size);
   size_t index = hash >> (64 - RECENT_BITS);
-  ce_place place = recent.entries[index].hash == (uint32_t)hash ? recent.entries[index].place : 0;
+  ce_place place = recent->entries[index].hash == (uint32_t)hash ? recent->entries[index].place : 0;
   if (place != 0 && ce_record(pool, place)->shortTag == short_tag(tag) &&
       ce_has_bytes(pool, ce_record(pool, place), bytes, size)) {
     return place;
   }
 
-  recent.entries[index].hash = (uint32_t)hash;
-  return recent.entries[index].place = intern(pool, tag, bytes, size);
+  recent->entries[index].hash = (uint32_t)hash;
+  return recent->entries[index].place = intern(pool, tag, bytes, size);
 }
 
 const ce_content *ce_intern(ce_pool *pool, uint64_t tag, const void *bytes, ptrdiff_t size) {

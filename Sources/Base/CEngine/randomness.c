@@ -3,18 +3,13 @@
 #endif
 #include "randomness.h"
 
-#include "ambient.h"
-#include "frames.h"
+#include "reads.h"
 #include "rebinding.h"
-#include "trials.h"
 
 static _Thread_local ce_randomness current;
-static bool hasDrawn;
 static uint64_t fixedUUIDs;
 
 ce_randomness *ce_current_randomness(void) { return &current; }
-
-bool ce_has_drawn_randomness(void) { return __atomic_load_n(&hasDrawn, __ATOMIC_RELAXED); }
 
 uint64_t ce_count_fixed_uuids(void) { return ce_load(&fixedUUIDs); }
 
@@ -22,6 +17,7 @@ uint64_t ce_count_fixed_uuids(void) { return ce_load(&fixedUUIDs); }
 #include <dlfcn.h>
 #include <pthread.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -31,23 +27,15 @@ void swift_stdlib_random(void *bytes, size_t count);
 
 /// SplitMix64 (Steele, Lea, Flood 2014). Replay tokens depend on this sequence, so it must never change.
 static uint64_t next_number(void) {
-  uint64_t number = (current.seed << 32) + ++current.position * 0x9E3779B97F4A7C15;
+  uint64_t number = ++current.position * 0x9E3779B97F4A7C15;
   number = (number ^ number >> 30) * 0xBF58476D1CE4E5B9;
   number = (number ^ number >> 27) * 0x94D049BB133111EB;
   return number ^ number >> 31;
 }
 
-static _Thread_local bool isForUUID;
-
 static long intercept(long call, long first, long second, long third, long fourth, long fifth, long sixth) {
   bool isDraw = call == SYS_getrandom && second > 0;
-  if (isDraw && ce_is_guarded() && !ce_has_drawn_randomness()) __atomic_store_n(&hasDrawn, true, __ATOMIC_RELAXED);
-  if (isDraw && !current.isFixed && ce_crossings & 1) ce_note_ambient_read();
-  if (isDraw && current.isWatched && (isForUUID || !current.watchesOnlyUUIDs)) {
-    current.isWatched = false;
-    current.draw = (ce_fault){.isInEvaluation = true};
-    ce_note_frames(&current.draw, 0);
-  }
+  if (isDraw && !current.isFixed) ce_note_read(CE_READS_RANDOM_NUMBER);
   if (!isDraw || !current.isFixed) return syscall(call, first, second, third, fourth, fifth, sixth);
 
   for (long offset = 0; offset < second; offset += 8) {
@@ -60,15 +48,30 @@ static long intercept(long call, long first, long second, long third, long fourt
 /// Replaces the function behind Foundation's `UUID()`, which reads /dev/urandom instead of using Swift's generator.
 static void generate_uuid(unsigned char *bytes) {
   if (current.isFixed && ce_crossings & 1) ce_add(&fixedUUIDs, 1);
-  isForUUID = true;
-  current.seed ^= current.uuidSeed;
   swift_stdlib_random(bytes, 16);
-  current.seed ^= current.uuidSeed;
-  isForUUID = false;
   // The version and the variant of a random UUID (RFC 4122).
   bytes[6] = (bytes[6] & 0x0F) | 0x40;
   bytes[8] = (bytes[8] & 0x3F) | 0x80;
 }
+
+// The generators of the C library cannot be fixed, so their calls are only noted. None has more than three arguments.
+#define GENERATORS(X) \
+  X(rand, long) X(random, long) X(lrand48, long) X(mrand48, long) X(drand48, double) X(arc4random, long) \
+  X(arc4random_uniform, long) X(arc4random_buf, long) X(getentropy, long) X(getrandom, long)
+
+#define DEFINE_WATCHER(name, Result) \
+  static Result (*real_##name)(long, long, long); \
+  static Result watch_##name(long first, long second, long third) { \
+    ce_note_read(CE_READS_OTHER_RANDOM_NUMBER); \
+    return real_##name(first, second, third); \
+  }
+GENERATORS(DEFINE_WATCHER)
+
+// A package's own code is in the executable. The C library's other users, such as MPI, are left alone.
+#define INSTALL_WATCHER(name, Result) \
+  if ((real_##name = dlsym(RTLD_DEFAULT, #name)) != NULL) { \
+    ce_rebind(#name, (const void *)watch_##name, (const void *)getauxval(AT_PHDR)); \
+  }
 
 static bool isIntercepted;
 
@@ -81,16 +84,16 @@ static void install(void) {
   if (!ce_rebind("syscall", (const void *)intercept, (const void *)swift_stdlib_random)) return;
   if (!ce_rebind("_foundation_uuid_generate_random", (const void *)generate_uuid, NULL)) return;
 
+  GENERATORS(INSTALL_WATCHER)
+
   // Another version of the runtime may get its bytes elsewhere.
   ce_randomness earlier = current;
-  bool hadDrawn = hasDrawn;
   uint64_t number = 0;
   current = (ce_randomness){.isFixed = true};
   swift_stdlib_random(&number, sizeof number);
   current.position = 0;
   isIntercepted = number == next_number();
   current = earlier;
-  hasDrawn = hadDrawn;
 }
 
 bool ce_intercept_randomness(void) {

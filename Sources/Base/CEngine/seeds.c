@@ -45,10 +45,6 @@ typedef struct {
 
 // MARK: Seeds
 
-void ce_set_process_seed(uint64_t seed) {
-  if (&swiftHashing != NULL) swiftHashing.seeds[1] = seed;
-}
-
 static bool wasDeterministic;
 static void note_hashing(void) { wasDeterministic = &swiftHashing != NULL && swiftHashing.isDeterministic; }
 

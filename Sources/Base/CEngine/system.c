@@ -1,6 +1,10 @@
 // System calls that differ on macOS. They are in C because they need macros that Swift cannot import.
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
 #include "cengine.h"
 #include <poll.h>
+#include <string.h>
 #include <sys/mman.h>
 #if defined(__APPLE__)
 #include <mach/mach.h>
@@ -50,4 +54,8 @@ int64_t ce_memory_footprint(void) {
   if (count > 0 && strtoll(text, &second, 10) > 0) return strtoll(second, NULL, 10) * sysconf(_SC_PAGESIZE);
 #endif
   return 0;
+}
+
+const void *ce_find_bytes(const void *bytes, ptrdiff_t count, const char *text) {
+  return memmem(bytes, (size_t)count, text, strlen(text));
 }

@@ -1,3 +1,5 @@
+internal import CDistCheckEngine
+
 /// A thread of the operating system. It has to be either joined or detached.
 package struct SystemThread {
   private let thread: pthread_t
@@ -12,6 +14,13 @@ package struct SystemThread {
   }
 
   package init(running body: @escaping () -> Void) {
+    // What the threads of a search read counts for that search, even if the program runs several at once.
+    let reads = ce_current_reads()
+    func run() {
+      ce_set_current_reads(reads)
+      body()
+    }
+
     var attributes = pthread_attr_t()
     pthread_attr_init(&attributes)
     defer { pthread_attr_destroy(&attributes) }
@@ -31,7 +40,7 @@ package struct SystemThread {
         let argument: UnsafeMutableRawPointer? = argument
         Unmanaged<Body>.fromOpaque(argument!).takeRetainedValue().run()
         return nil
-      }, Unmanaged.passRetained(Body(body)).toOpaque())
+      }, Unmanaged.passRetained(Body(run)).toOpaque())
     guard code == 0, let made = thread as pthread_t? else {
       preconditionFailure("cannot create a thread (error \(code))")
     }

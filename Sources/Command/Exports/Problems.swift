@@ -3,12 +3,7 @@ import DistCheckReporting
 // Formats that list the findings at their source lines.
 extension Run {
   var findings: [(model: ModelRun, finding: Finding)] {
-    models.flatMap { model in (model.findings + Self.warnings(of: model)).map { (model: model, finding: $0) } }
-  }
-
-  private static func warnings(of model: ModelRun) -> [Finding] {
-    guard let remark = model.result?.report?.hiddenDeadlock else { return [] }
-    return [Finding(rule: "hidden-deadlock", message: remark.text, line: remark.line, file: remark.file)]
+    models.flatMap { model in model.findings.map { (model: model, finding: $0) } }
   }
 
   /// One line for each problem, in a compiler's format, for the problem matchers of editors:

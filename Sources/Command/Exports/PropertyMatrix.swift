@@ -38,7 +38,6 @@ struct PropertyMatrix {
 
   private var footnotes: [String] {
     (results.limits + results.budgets).map { "* " + $0 } + results.assumptions + results.ignoredDeadlocks
-      + results.hiddenDeadlocks
   }
 
   /// The property's name, followed by its specification if the file has several. Two specifications may use the same

@@ -102,7 +102,7 @@ public struct ModelRun {
 /// A problem, with a source location at which an editor can show it.
 public struct Finding {
   /// The kind of problem: `always`, `deadlock`, `temporal`, `fault`, `expectation`, `driver`, `log`, `history`,
-  /// `inconclusive`, `not-checked`, `hidden-deadlock`.
+  /// `inconclusive`, `not-checked`.
   public var rule: String
   public var message: String
   public var line: Int?
@@ -115,7 +115,7 @@ public struct Finding {
   var repetition: Int = 0
 
   /// Whether the check found no violation, but was incomplete or may have missed a deadlock.
-  public var isWarning: Bool { rule == "inconclusive" || rule == "hidden-deadlock" }
+  public var isWarning: Bool { rule == "inconclusive" }
   var level: String { isWarning ? "warning" : "error" }
 
   func source(in model: ModelRun) -> String { file ?? model.specification }

@@ -173,7 +173,6 @@ extension Finding {
 
   static func explanation(of rule: String) -> String {
     switch rule {
-    case "hidden-deadlock": "The system can reach a state in which every enabled step changes nothing."
     case "always": "An invariant is false in a reachable state."
     case "step": "A step violates a Step property."
     case "refinement": "The system takes a step that the abstract specification does not allow."

@@ -16,7 +16,13 @@ final class Removals {
   private let viewedNetworks: FlatList<Int> = FlatList()
   private let hidden: FlatList<UInt64> = FlatList()
 
-  init(_ networks: Networks) { self.networks = networks }
+  /// Whether the compiled code has a predicate over messages that changes something.
+  private let refusesPredicates: Bool
+
+  init(_ networks: Networks, refusesPredicates: Bool) {
+    self.networks = networks
+    self.refusesPredicates = refusesPredicates
+  }
 
   func deallocate() {
     probe.deallocate()
@@ -85,7 +91,7 @@ final class Removals {
   }
 
   private func beginPredicate(onSeal seal: Int, caller: Int) {
-    if probe.isRunning { raiseSignal(.networkRead) }
+    if probe.isRunning || refusesPredicates { raiseSignal(.networkRead) }
     probe.begin(calledFrom: caller)
     guard let (set, table) = inFlight else { return }
     let gone = hiddenMessages(seal, width: set.width)

@@ -78,7 +78,8 @@ struct StepRunner {
     for network in networks.sites.indices { receivingActions[network] = memory.copy(of: actions[network] ?? []) }
     buffer = memory.allocate(1)
     others = OtherMessages(networks, LargeCounts(networks, actionCount: system.actions.count, in: memory))
-    removals = Unmanaged.passRetained(Removals(networks)).takeUnretainedValue()
+    let refusesPredicates = system.codeFacts?.hasImpureMessagePredicate ?? false
+    removals = Unmanaged.passRetained(Removals(networks, refusesPredicates: refusesPredicates)).takeUnretainedValue()
     ownWords = (system.ownLayout ?? system.layout).words
     position = memory.copy(of: [Position()]).baseAddress!
     core = memory.zeros(networks.stateWords)

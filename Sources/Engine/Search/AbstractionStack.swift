@@ -69,6 +69,10 @@ struct AbstractionStack {
       guard let lifted else { return nil }
       path = lifted
     }
+    // The last steps before a deadlock may change only what an abstraction hides.
+    if isDeadlock, let last = unlessFailing({ [path] in try? path.states(in: erased).last }) {
+      path.choices += unlessFailing { erased.stepsToStandstill(from: last) } ?? []
+    }
 
     if let shown = trace.shown(in: whole, as: path) { return shown }
     var partial = trace.shown(in: erased, as: path) ?? trace

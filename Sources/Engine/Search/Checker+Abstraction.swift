@@ -21,8 +21,15 @@ extension Checker {
   private func abstracted(by stack: AbstractionStack) -> Checker {
     var checker = self
     checker.system = options.checksLiveness ? forLassos(stack) : stack.searched
-    checker.writtenActions = stack.erased.actions
+    checker.system.writtenActions = stack.erased.actions
     return checker
+  }
+
+  /// The system whose states the search has explored, but with the steps that a reduction of calls has merged.
+  var systemWithAllSteps: TransitionSystem {
+    var whole = plan.restricting(system)
+    whole.reductions.callReduction = nil
+    return AbstractionStack(of: whole).searched
   }
 
   /// Builds the same abstract checker as rank 0, from the data that rank 0's abstractions have learned.

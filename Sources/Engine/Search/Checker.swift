@@ -23,8 +23,6 @@ public struct Checker {
   /// Whether the checker decides for itself which late requests (those whose callers have stopped waiting) to drop.
   /// This is false in a resumed search, which must drop exactly those that its checkpoint names.
   var choosesLateRequests: Bool = true
-  /// The original actions, if an abstraction has changed their successors. Otherwise nil.
-  var writtenActions: [ActionTable]?
   private var onRemovable: ((@escaping () -> Void) -> Void)?
 
   public init(
@@ -94,8 +92,8 @@ public struct Checker {
       result.facts.networkSets = NetworkSetStatistics(obstacle: .init(reason: reason))
     }
     result.facts.isSymmetrySampled =
-      plan.isOn(.symmetry)
-      && (plan.isOn(.anyMessages) || !plan.isOn(.selfCheck) && result.distinctStates >= SampleChecks.allOrbitsTested)
+      plan.isOn(.symmetry) && plan.isOn(.anyMessages) && system.codeFacts?.identities != nil
+    if result.isComplete && !plan.isOn(.anyMessages) && system.codeFacts?.orders != nil { result.searched = systemWithAllSteps }
     if options.tables.use == .always, !plan.isOn(.stepCache), let reason = plan.reason(against: .tables) {
       result.facts.tables = TableStatistics(obstacle: reason)
     }
@@ -178,7 +176,6 @@ public struct Checker {
     system.sample = StepSample(system)
     return SearchSetup(
       system: system, plan: plan, options: options, bounds: bounds, workerCount: workers,
-      writtenActions: writtenActions ?? system.actions,
       isFollowedByChecks: leavesCheckpoint || system.properties.contains { $0.kind == .possible },
       onProgress: onProgress, coverIndex: CoverIndex(of: system, maxBytes: bounds.memory / 8))
   }

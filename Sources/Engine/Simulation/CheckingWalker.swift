@@ -180,6 +180,8 @@ struct CheckingWalker {
           workerState.pointee.finding = .deadlock
           return nil
         }
+      } else if notesStandstill() {
+        return nil
       }
 
       if firstEnding == nil {
@@ -196,7 +198,15 @@ struct CheckingWalker {
       backtrack(to: random.below(workerState.pointee.length))
     }
 
+    if notesStandstill() { return nil }
     return workerState.pointee.length < depth ? firstEnding ?? \.exhausted : \.depth
+  }
+
+  /// Whether the walk ends in a deadlock whose enabled steps change nothing.
+  private func notesStandstill() -> Bool {
+    guard scan.isDeadlock(Array(UnsafeBufferPointer(start: state, count: words))) else { return false }
+    workerState.pointee.finding = .deadlock
+    return true
   }
 
   /// Replays the steps of an earlier walk without checking them again.

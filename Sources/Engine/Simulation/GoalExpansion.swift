@@ -67,7 +67,10 @@ final class GoalExpansion {
       if !isDone { return .goal(last) }
     }
 
-    guard last == nil else { return .successors }
+    guard last == nil else {
+      guard case .deadlock = goal else { return .successors }
+      return scan.isDeadlock(Array(UnsafeBufferPointer(start: source, count: words))) ? .goal(nil) : .successors
+    }
     site.pointee = WalkSite(part: .mayStop)
     if !system.mayStop(source), case .deadlock = goal { return .goal(nil) }
     return .successors

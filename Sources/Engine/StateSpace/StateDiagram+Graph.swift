@@ -35,12 +35,13 @@ extension StateDiagram {
     }
     for state in graph.initial { self.nodes[nodes[state]].isInitial = true }
 
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
     var counts = EdgeCounts()
     for state in 0..<graph.count {
-      let isStuck =
-        !graph.outside.contains(state)
-        && system.isStuck { action in graph.edges(from: state).contains { Int($0.action) == action } }
-      if isStuck && !evaluating({ system.mayStop(graph.states[state]) }) { self.nodes[nodes[state]].isDeadlock = true }
+      if !graph.outside.contains(state), scan.isDeadlock(graph.states.state(state)) {
+        self.nodes[nodes[state]].isDeadlock = true
+      }
       for name in graph.violated(at: state) where !self.nodes[nodes[state]].violated.contains(name) {
         self.nodes[nodes[state]].violated.append(name)
       }

@@ -17,25 +17,24 @@ package final class SymmetryCheck {
   private let scan: SuccessorScan
   private let comparison: ImageComparison
   private let drafts: Drafts?
-  /// The generators of the group, followed by the latest shuffle, each in the format that `Permuter` uses.
+  /// The permutations of a thorough comparison.
+  private let listed: [[Exchange]]
+  /// Those permutations, followed by the latest shuffle, each in the format that `Permuter` uses.
   private let permutations: UnsafeMutablePointer<UInt8>
-  /// A kind with n identities has n - 1 swaps and one rotation.
-  private var generatorCount: Int { symmetry.identityCount }
   private var isInterrupted: Bool = false
 
-  package init(_ symmetry: Symmetry, _ system: TransitionSystem) {
+  package init(_ symmetry: Symmetry, _ system: TransitionSystem, _ choice: Permutations = .generators) {
+    listed = choice.exchanges(in: symmetry)
     self.symmetry = symmetry
     self.system = system
     packing = system.packing
     permuter = Permuter(symmetry, compiles: false)
     packer = StatePacker(packing, symmetry)
     scan = SuccessorScan(system)
-    comparison = ImageComparison(symmetry, system, capacity: symmetry.identityCount + 1)
+    comparison = ImageComparison(symmetry, system, capacity: listed.count + 1)
     drafts = Drafts(system)
-    permutations = .allocateLines(capacity: (symmetry.identityCount + 1) * symmetry.identityCount)
-    for (index, exchanges) in (neighbours.map { [$0] } + symmetry.kinds.indices.map(rotation)).enumerated() {
-      setPermutation(index, to: exchanges)
-    }
+    permutations = .allocateLines(capacity: (listed.count + 1) * symmetry.identityCount)
+    for (index, exchanges) in listed.enumerated() { setPermutation(index, to: exchanges) }
   }
 
   package func deallocate() {
@@ -56,19 +55,18 @@ package final class SymmetryCheck {
   ///
   /// - Parameters:
   ///   - state: The unpacked state.
-  ///   - thorough: Whether to compare with the image under every generator of the group, that is, each swap of
-  ///     neighbours and a rotation.
-  ///   - seed: Selects a permutation to compare with.
+  ///   - thorough: Whether to compare with the images under all of the check's `Permutations`.
+  ///   - seed: Selects one more permutation to compare with.
   /// - Returns: Nil if no difference is found.
-  package func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
+  package func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int?) -> Flaw? {
     guard !symmetry.kinds.isEmpty else { return nil }
     isInterrupted = false
 
-    setPermutation(generatorCount, to: shuffle(seed: seed))
-    let first = thorough ? 0 : generatorCount
-    let listed = permutations + first * symmetry.identityCount
+    if let seed { setPermutation(listed.count, to: shuffle(seed: seed)) }
+    let used = (thorough ? 0 : listed.count)..<listed.count + (seed == nil ? 0 : 1)
+    let first = permutations + used.lowerBound * symmetry.identityCount
     let agrees = Drafts.using(drafts) {
-      attempt { [self] in comparison.agrees(state, under: listed, count: generatorCount + 1 - first) }
+      attempt { [self] in comparison.agrees(state, under: first, count: used.count) }
     }
     drafts?.discard()
     if agrees == true { return nil }
@@ -103,19 +101,13 @@ package final class SymmetryCheck {
     return value
   }
 
-  private func compareOrbits(_ state: [UInt64], thorough: Bool, seed: Int) -> Flaw? {
+  private func compareOrbits(_ state: [UInt64], thorough: Bool, seed: Int?) -> Flaw? {
     let before = observe(state)
-    if thorough {
-      for exchange in neighbours {
-        if let difference = difference(before, observe(image(of: state, under: exchange)), exchange) {
-          return difference
-        }
-      }
-      for rotation in symmetry.kinds.indices.map({ rotation(of: $0) }) {
-        if let difference = difference(state, before, rotation) { return difference }
-      }
+    let permutations = (thorough ? listed : []) + (seed.map { [shuffle(seed: $0)] } ?? [])
+    for exchanges in permutations {
+      if let difference = difference(state, before, exchanges) { return difference }
     }
-    return difference(state, before, shuffle(seed: seed))
+    return nil
   }
 
   private func difference(_ state: [UInt64], _ before: Observation, _ exchanges: [Exchange]) -> Flaw? {
@@ -152,14 +144,8 @@ package final class SymmetryCheck {
 
   // MARK: Permutations
 
-  private struct Exchange {
-    var kind: Int
-    var first: Int
-    var second: Int
-  }
-
   private func setPermutation(_ index: Int, to exchanges: [Exchange]) {
-    assert(index >= 0 && index <= generatorCount)
+    assert(index >= 0 && index <= listed.count)
     let images = UnsafeMutableBufferPointer(
       start: permutations + index * symmetry.identityCount, count: symmetry.identityCount)
     images.baseAddress?.update(from: permuter.images, count: images.count)
@@ -170,13 +156,7 @@ package final class SymmetryCheck {
   }
 
   private var neighbours: [Exchange] {
-    symmetry.kinds.indices.flatMap { kind in
-      (1..<symmetry.kinds[kind].count).map { Exchange(kind: kind, first: $0 - 1, second: $0) }
-    }
-  }
-
-  private func rotation(of kind: Int) -> [Exchange] {
-    (1..<symmetry.kinds[kind].count).map { Exchange(kind: kind, first: 0, second: $0) }
+    symmetry.kinds.indices.flatMap { Exchange.ofNeighbours(kind: $0, count: symmetry.kinds[$0].count) }
   }
 
   /// A uniformly random permutation (Fisher–Yates). In a small group, consecutive seeds enumerate all permutations.

@@ -32,6 +32,10 @@ public func check<S: ValueSpecification>(
 /// Checks a model of a specification, or runs a scenario. The model's expectation is ignored.
 public func check(_ model: Model, bounds: Bounds = Bounds()) throws(SpecificationError) -> CheckResult {
   let system = try model.lowered()
+  return AmbientReads.recording { check(model, as: system, bounds: bounds) }
+}
+
+private func check(_ model: Model, as system: TransitionSystem, bounds: Bounds) -> CheckResult {
   if let script = model.script {
     var result = ScriptRun(script, in: system).result
     if let test = system.findHiddenInputs { result.check(test, within: SideBudget(timeout: bounds.timeout)) }

@@ -26,7 +26,8 @@ public func simulate<S: ValueSpecification>(
 
 /// Runs random walks through a model of a specification. The model's expectation is ignored.
 public func simulate(_ model: Model, _ options: SimulationOptions) throws(SpecificationError) -> SimulationResult {
-  simulate(system: try model.lowered(), options)
+  let system = try model.lowered()
+  return AmbientReads.recording { simulate(system: system, options) }
 }
 
 @usableFromInline

@@ -1,12 +1,24 @@
 import CDistCheckEngine
 
-// The operations on contents, on which all flat collections are built. None of them changes an existing element.
+// The operations on contents, on which all flat collections are built. None of them changes what a handle stands for.
 extension FlatArray {
   @inlinable @inline(__always)
   var contents: UnsafeMutablePointer<ce_flat> { handle.contents }
 
+  /// The elements, for an operation whose result can depend on their order.
   @inlinable @inline(__always)
   var base: UnsafeMutablePointer<Element> {
+    ce_visible_elements(contents).unsafelyUnwrapped.assumingMemoryBound(to: Element.self)
+  }
+
+  @inlinable @inline(__always)
+  var storedBase: UnsafeMutablePointer<Element> {
+    ce_stored_elements(contents).unsafelyUnwrapped.assumingMemoryBound(to: Element.self)
+  }
+
+  /// The elements of contents that were just made.
+  @inlinable @inline(__always)
+  var newBase: UnsafeMutablePointer<Element> {
     contents.pointee.elements.unsafelyUnwrapped.assumingMemoryBound(to: Element.self)
   }
 
@@ -15,10 +27,10 @@ extension FlatArray {
   init(room: Int, fill: (UnsafeMutablePointer<Element>, inout Int) throws -> Void) rethrows {
     self.init(Handle(ce_make_flat(room * MemoryLayout<Element>.stride)))
     var count = 0
-    try fill(base, &count)
+    try fill(newBase, &count)
     contents.pointee.count = count
     contents.pointee.spare = UInt32(truncatingIfNeeded: room &- count)
-    Self.own(base, count: count)
+    Self.own(newBase, count: count)
   }
 
   /// Makes the arena release the references in some new elements, such as long strings.
@@ -32,8 +44,14 @@ extension FlatArray {
   /// Some of the elements, without a copy. The range may include spare elements that the caller has written.
   @inlinable @inline(__always)
   func window(_ range: Range<Int>) -> Self {
-    let made = Self(Handle(ce_make_flat(0)))
-    made.contents.pointee.elements = UnsafeMutableRawPointer(base + range.lowerBound)
+    let start = base + range.lowerBound
+    let made = _slowPath(isVersion) ? edited(at: -1) : Self(Handle(ce_make_flat(0)))
+    if _slowPath(made.isVersion) {
+      made.contents.pointee.elements = UnsafeMutableRawPointer(made.newBase + range.lowerBound)
+      made.contents.pointee.count = range.count
+      return made
+    }
+    made.contents.pointee.elements = UnsafeMutableRawPointer(start)
     made.contents.pointee.count = range.count
     made.contents.pointee.origin = contents.pointee.origin
     return made
@@ -44,6 +62,7 @@ extension FlatArray {
   func replacing(_ range: Range<Int>, count added: Int, spare: Int = 0, fill: (UnsafeMutablePointer<Element>) -> Void)
     -> Self
   {
+    let base = base
     let rest = count &- range.upperBound
     let total = range.lowerBound &+ added &+ rest
     let made = Self(room: total &+ spare) { elements, count in
@@ -61,6 +80,7 @@ extension FlatArray {
   func appending(_ element: Element) -> Self {
     let end = count
     let spare = ce_take_spare(contents)
+    if _slowPath(spare == 0 && (isLarge || isVersion)) { return edited(at: end, writing: element) }
     guard spare > 0 else { return replacing(end..<end, count: 1, spare: end / 2 + 2) { $0.initialize(to: element) } }
 
     (base + end).initialize(to: element)
@@ -72,7 +92,8 @@ extension FlatArray {
 
   @inlinable
   func replacing(at index: Int, with element: Element) -> Self {
-    replacing(index..<index &+ 1, count: 1) { $0.initialize(to: element) }
+    if _slowPath(isLarge) { return edited(at: index, writing: element) }
+    return replacing(index..<index &+ 1, count: 1) { $0.initialize(to: element) }
   }
 
   @inlinable
@@ -86,6 +107,29 @@ extension FlatArray {
     return range.upperBound == count ? window(0..<range.lowerBound) : replacing(range, count: 0) { _ in }
   }
 
+  // MARK: Large collections
+
+  /// A change to a small collection copies it. A dictionary with small keys is always small.
+  @inlinable @inline(__always) var isLarge: Bool { count > Int(CE_SMALL_LIMIT) }
+  @inlinable @inline(__always) var isVersion: Bool { contents.pointee.flags & UInt8(CE_IS_VERSION) != 0 }
+
+  @inlinable
+  func edited(at position: Int) -> Self {
+    _ = base
+    return Self(Handle(ce_edit(contents, MemoryLayout<Element>.stride, position)))
+  }
+
+  /// Replaces or appends an element in constant time.
+  @inlinable @inline(never)
+  func edited(at position: Int, writing element: Element) -> Self {
+    // Versions are copied as bytes, so the element's references belong to an array of its own.
+    let owner = Self(repeating: element, count: 1)
+    let made = edited(at: position)
+    UnsafeMutableRawPointer(made.newBase + position).copyMemory(from: owner.newBase, byteCount: MemoryLayout<Element>.stride)
+    made.contents.pointee.count = Swift.max(count, position &+ 1)
+    return made
+  }
+
   // MARK: Searching
 
   /// Up to this many elements, comparing them all is faster than hashing one.
@@ -96,10 +140,10 @@ extension FlatArray {
   @inlinable @inline(__always)
   func position<Key: Hashable>(of wanted: Key, by key: (UnsafePointer<Element>) -> Key) -> Int? {
     let count = count
-    let base = base
+    let base = storedBase
     if count > Self.shortCount, let index = index(by: key) {
       var slot = UInt32(truncatingIfNeeded: wanted.hashValue)
-      // An index that is shared with a longer collection has positions beyond this one's end.
+      // Versions share an index, so it can have positions that are wrong for this one.
       while case let position = Int(index[Int(1 &+ slot & index[0])]) &- 1, position >= 0 {
         if position < count && key(base + position) == wanted { return position }
         slot &+= 1
@@ -110,7 +154,7 @@ extension FlatArray {
     return nil
   }
 
-  /// The index has a mask for its slots, and then the slots. Each holds a position plus 1.
+  /// The index has a mask for its slots, the slots, and the number of used slots. A slot holds a position plus 1.
   @inlinable @inline(never)
   func index<Key: Hashable>(by key: (UnsafePointer<Element>) -> Key) -> UnsafeMutablePointer<UInt32>? {
     if let index = ce_index(contents) { return index }
@@ -125,7 +169,7 @@ extension FlatArray {
       return nil
     }
     index[0] = UInt32(truncatingIfNeeded: slots &- 1)
-    for position in 0..<count { Self.add(position, hash: key(base + position).hashValue, to: index) }
+    for position in 0..<count { Self.add(position, hash: key(storedBase + position).hashValue, to: index) }
     ce_set_index(contents, index)
     return index
   }
@@ -135,16 +179,38 @@ extension FlatArray {
     var slot = UInt32(truncatingIfNeeded: hash)
     while index[Int(1 &+ slot & index[0])] != 0 { slot &+= 1 }
     index[Int(1 &+ slot & index[0])] = UInt32(truncatingIfNeeded: position &+ 1)
+    index[Int(index[0]) &+ 2] &+= 1
   }
 
-  /// Like `appending`, but keeps the index. Only one handle can append in place, so only that one extends the index.
+  /// Adds an element that was just written to the index of a new version, or drops an index that is too full.
+  @inlinable
+  func indexing(_ position: Int, by key: some Hashable) -> Self {
+    guard isVersion, let index = ce_index(contents) else { return self }
+    if 2 &* index[Int(index[0]) &+ 2] < index[0] {
+      Self.add(position, hash: key.hashValue, to: index)
+    } else {
+      ce_set_index(contents, nil)
+    }
+    return self
+  }
+
+  /// Like `appending`, for the list of a set or a dictionary.
   @inlinable
   func appending(_ element: Element, key: some Hashable) -> Self {
-    let made = appending(element)
-    if count > Self.shortCount, made.base == base, let index = ce_index(contents), 2 &* count < index[0] {
-      Self.add(count, hash: key.hashValue, to: index)
-      ce_set_index(made.contents, index)
+    (isLarge ? edited(at: count, writing: element) : appending(element)).indexing(count, by: key)
+  }
+
+  /// Removes an element from the list of a set or a dictionary. In a large list, the last element takes its place.
+  @inlinable
+  func removing<Key: Hashable>(at position: Int, by key: (Element) -> Key) -> Self {
+    guard isLarge else {
+      let made = removing(position..<position &+ 1)
+      ce_set_index(made.contents, nil)
+      return made
     }
+    let last = storedBase[count &- 1]
+    let made = edited(at: position, writing: last).indexing(position, by: key(last))
+    made.contents.pointee.count &-= 1
     return made
   }
 }

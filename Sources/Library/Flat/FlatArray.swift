@@ -3,8 +3,8 @@ import DistCheckKernel
 import DistCheckLanguage
 import DistCheckSystem
 
-/// A look-alike of `Array` that is a trivially copyable handle to immutable elements. A change makes new contents in
-/// the thread's arena.
+/// A look-alike of `Array` that is a trivially copyable handle to contents. A change makes new contents in the
+/// thread's arena.
 @frozen
 public struct FlatArray<Element>: RandomAccessCollection, MutableCollection, FlatSequence, ~BitwiseCopyable {
   public typealias Index = Int
@@ -79,13 +79,28 @@ public struct FlatArray<Element>: RandomAccessCollection, MutableCollection, Fla
   }
 
   @inlinable @inline(__always)
-  public func makeIterator() -> Iterator { Iterator(from: base, count: count) }
+  public func makeIterator() -> Iterator { _iterator(isQuiet: false) }
+
+  @inlinable @inline(__always)
+  public func _iterator(isQuiet: Bool) -> Iterator { iterator(from: isQuiet ? storedBase : base, count: count) }
+
+  @inlinable @inline(__always)
+  func iterator(from start: UnsafeMutablePointer<Element>, count: Int) -> Iterator {
+    ce_pin(contents, start, start + count)
+    return Iterator(from: start, count: count)
+  }
+
+  @inlinable @inline(__always)
+  public var _hasNoOrder: Bool { _slowPath(contents.pointee.flags & UInt8(CE_HAS_NO_ORDER) != 0) && ce_trusts_closures() }
+
+  @inlinable @inline(__always)
+  public func _passingOnOrder<Result>(to derived: FlatArray<Result>) -> FlatArray<Result> { derived.withoutOrder() }
 
   @inlinable
   public func withContiguousStorageIfAvailable<Result>(_ body: (UnsafeBufferPointer<Element>) throws -> Result) rethrows
     -> Result?
   {
-    try body(UnsafeBufferPointer(start: base, count: count))
+    try body(UnsafeBufferPointer(start: makeIterator().position, count: count))
   }
 
   /// The standard library sorts and partitions through this, so the elements are copied only once.
@@ -115,15 +130,20 @@ extension FlatArray: RangeReplaceableCollection {
       self = unsafeBitCast(elements, to: Self.self)
       return
     }
-    self.init(expecting: elements.underestimatedCount, from: elements) { $0 }
+    self.init(expecting: elements.underestimatedCount, from: elements.makeIterator()) { $0 }
+  }
+
+  @inlinable @inline(__always)
+  public init<Elements: FlatSequence<Element>>(_ elements: Elements) {
+    self = Elements.self == Self.self ? unsafeBitCast(elements, to: Self.self) : elements.collected { $0 }
   }
 
   /// Collects the results that are not nil. More than the expected number are appended one by one.
   @inlinable @inline(__always)
-  init<Source: Sequence>(expecting room: Int, from source: Source, _ transform: (Source.Element) throws -> Element?)
+  init<Source: IteratorProtocol>(expecting room: Int, from source: Source, _ transform: (Source.Element) throws -> Element?)
     rethrows
   {
-    var iterator = source.makeIterator()
+    var iterator = source
     var extra: Element?
     try self.init(room: room) { elements, count in
       while let next = iterator.next() {
@@ -151,6 +171,15 @@ extension FlatArray: RangeReplaceableCollection {
   public mutating func replaceSubrange(_ range: Range<Int>, with elements: some Collection<Element>) {
     require(range.lowerBound >= 0, "Array replace: subrange start is negative")
     require(range.upperBound <= count, "Array replace: subrange extends past the end")
+    // Like Swift's own array, a large one does not move the elements that stay where they are.
+    if isLarge && (elements.count == range.count || range.upperBound == count) {
+      let elements = Self(elements)
+      if elements.count < range.count { self = removing(range.lowerBound + elements.count..<count) }
+      for (index, element) in zip(range.lowerBound..., elements) {
+        self = index < count ? replacing(at: index, with: element) : appending(element)
+      }
+      return
+    }
     self =
       elements.isEmpty
       ? removing(range)

@@ -29,23 +29,45 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
 
   @inlinable @inline(__always) public var count: Int { entries.count }
   @inlinable @inline(__always) public var isEmpty: Bool { entries.isEmpty }
-  @inlinable public var startIndex: FlatIndex { FlatIndex(0, in: entries.handle) }
-  @inlinable public var endIndex: FlatIndex { FlatIndex(count, in: entries.handle) }
+
+  @inlinable static var invalidIndex: StaticString { "Attempting to access Dictionary elements using an invalid index" }
 
   @inlinable
-  func offset(of index: FlatIndex) -> Int {
-    require(index < endIndex, "Attempting to access Dictionary elements using an invalid index")
-    return index.offset(in: entries.handle)
+  public var startIndex: FlatIndex {
+    Orders.see(count: count)
+    return FlatIndex(rank: 0, of: count, in: entries.handle)
   }
 
-  @inlinable
-  public func index(after index: FlatIndex) -> FlatIndex { FlatIndex(offset(of: index) + 1, in: entries.handle) }
+  @inlinable public var endIndex: FlatIndex { FlatIndex(rank: count, of: count, in: entries.handle) }
+  @inlinable public func index(after index: FlatIndex) -> FlatIndex { index.next(in: entries.handle, Self.invalidIndex) }
 
   @inlinable
-  public subscript(index: FlatIndex) -> Element { entries[offset(of: index)] }
+  public subscript(index: FlatIndex) -> Element { entries[index.position(in: entries.handle, Self.invalidIndex)] }
+
+  @inlinable
+  public var first: Element? {
+    Orders.see(count: count)
+    let round = Orders.beginWalk(count: count, in: entries.contents)
+    return isEmpty ? nil : entries[Orders.position(ofRank: 0, count: count, round: round)]
+  }
 
   @inlinable @inline(__always)
-  public func makeIterator() -> FlatArray<Element>.Iterator { entries.makeIterator() }
+  public func makeIterator() -> FlatArray<Element>.Iterator { _iterator(isQuiet: false) }
+
+  @inlinable @inline(__always)
+  public func _iterator(isQuiet: Bool) -> FlatArray<Element>.Iterator {
+    if isQuiet { return entries.makeIterator() }
+    Orders.see(count: count)
+    let round = Orders.beginWalk(count: count, in: entries.contents)
+    return (_slowPath(round != 0) ? entries.reordered(inRound: round) : entries).makeIterator()
+  }
+
+  @inlinable @inline(__always) public var _hasNoOrder: Bool { ce_trusts_closures() }
+
+  @inlinable @inline(__always)
+  public func _passingOnOrder<Result>(to derived: FlatArray<Result>) -> FlatArray<Result> {
+    derived.inOrderOfWalk(in: entries.contents)
+  }
 
   @inlinable @inline(__always)
   func position(of key: Key) -> Int? {
@@ -59,13 +81,15 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
   func search(_ key: Key) -> Int? { entries.position(of: key) { $0.pointee.key } }
 
   @inlinable
-  public func index(forKey key: Key) -> FlatIndex? { position(of: key).map { FlatIndex($0, in: entries.handle) } }
+  public func index(forKey key: Key) -> FlatIndex? {
+    position(of: key).map { FlatIndex(position: $0, of: count, in: entries.handle) }
+  }
 
   @inlinable
   public subscript(key: Key) -> Value? {
     @inline(__always) get {
       guard let position = position(of: key) else { return nil }
-      return entries.base[position].value
+      return entries.storedBase[position].value
     }
     set { if let newValue { updateValue(newValue, forKey: key) } else { removeValue(forKey: key) } }
   }
@@ -85,14 +109,14 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
       return nil
     }
     defer { replaceValue(at: position, with: value) }
-    return entries.base[position].value
+    return entries.storedBase[position].value
   }
 
   @inlinable
   mutating func replaceValue(at position: Int, with value: Value) {
     let index = ce_index(entries.contents)
     self = Self(distinct: entries.replacing(at: position, with: (entries[position].key, value)), smallKeys: smallKeys)
-    ce_set_index(entries.contents, index)
+    if !entries.isVersion { ce_set_index(entries.contents, index) }
   }
 
   /// The key must be new.
@@ -108,16 +132,26 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
 
   @inlinable @discardableResult
   public mutating func remove(at index: FlatIndex) -> Element {
-    let removed = self[index]
-    self = Self(
-      distinct: entries.removing(index.offset..<index.offset + 1), smallKeys: smallKeys & ~Small.bit(of: removed.key))
+    remove(atPosition: index.position(in: entries.handle, Self.invalidIndex))
+  }
+
+  @inlinable
+  mutating func remove(atPosition position: Int) -> Element {
+    let removed = entries[position]
+    self = Self(distinct: entries.removing(at: position) { $0.key }, smallKeys: smallKeys & ~Small.bit(of: removed.key))
     return removed
   }
 
   @inlinable @discardableResult
-  public mutating func removeValue(forKey key: Key) -> Value? { index(forKey: key).map { remove(at: $0).value } }
+  public mutating func removeValue(forKey key: Key) -> Value? { position(of: key).map { remove(atPosition: $0).value } }
 
-  @inlinable public mutating func popFirst() -> Element? { isEmpty ? nil : remove(at: startIndex) }
+  @inlinable
+  public mutating func popFirst() -> Element? {
+    guard let first else { return nil }
+    removeValue(forKey: first.key)
+    return first
+  }
+
   @inlinable public mutating func removeAll(keepingCapacity: Bool = false) { self = Self() }
   @inlinable public mutating func reserveCapacity(_ minimumCapacity: Int) {}
 
@@ -130,7 +164,9 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
 
   @inlinable
   public mutating func merge(_ other: Self, uniquingKeysWith combine: (Value, Value) throws -> Value) rethrows {
-    try merge(other.lazy.map { ($0.key, $0.value) }, uniquingKeysWith: combine)
+    // Each key is combined at most once, so the order does not matter.
+    let entries = IteratorSequence(other._iterator(isQuiet: _hasNoOrder))
+    try merge(entries.lazy.map { ($0.key, $0.value) }, uniquingKeysWith: combine)
   }
 
   // MARK: Other dictionaries
@@ -146,27 +182,36 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
 
   @inlinable
   public func merging(_ other: Self, uniquingKeysWith combine: (Value, Value) throws -> Value) rethrows -> Self {
-    try merging(other.lazy.map { ($0.key, $0.value) }, uniquingKeysWith: combine)
+    var merged = self
+    try merged.merge(other, uniquingKeysWith: combine)
+    return merged
   }
 
-  /// A dictionary whose keys are some of these, in the same order.
+  /// A dictionary whose keys are some of these.
   @inlinable @inline(__always)
-  func subset<Other>(_ kept: FlatArray<(key: Key, value: Other)>) -> FlatDictionary<Key, Other> {
-    FlatDictionary<Key, Other>(
-      distinct: kept, smallKeys: smallKeys == 0 ? 0 : kept.reduce(0) { $0 | Small.bit(of: $1.key) })
+  func subset<Other>(_ transform: (Element) throws -> Other?) rethrows -> FlatDictionary<Key, Other> {
+    let isQuiet = _hasNoOrder
+    let kept = try FlatArray(expecting: count, from: _iterator(isQuiet: isQuiet)) { entry in
+      try transform(entry).map { (key: entry.key, value: $0) }
+    }
+    // Small keys have to be in their stored order.
+    let keys = smallKeys == 0 || !isQuiet ? 0 : kept.reduce(0) { $0 | Small.bit(of: $1.key) }
+    return FlatDictionary<Key, Other>(distinct: kept, smallKeys: keys)
   }
 
   @inlinable @inline(__always)
-  public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> Self { subset(try entries.filter(isIncluded)) }
+  public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> Self {
+    try subset { try isIncluded($0) ? .some($0.value) : nil }
+  }
 
   @inlinable
   public func mapValues<Other>(_ transform: (Value) throws -> Other) rethrows -> FlatDictionary<Key, Other> {
-    subset(try entries.map { (key: $0.key, value: try transform($0.value)) })
+    try subset { .some(try transform($0.value)) }
   }
 
   @inlinable
   public func compactMapValues<Other>(_ transform: (Value) throws -> Other?) rethrows -> FlatDictionary<Key, Other> {
-    subset(try entries.compactMap { entry in try transform(entry.value).map { (key: entry.key, value: $0) } })
+    try subset { try transform($0.value) }
   }
 }
 
@@ -184,8 +229,14 @@ extension FlatDictionary: ExpressibleByDictionaryLiteral {
   public init(minimumCapacity: Int) { self.init() }
 
   @inlinable
-  public init(uniqueKeysWithValues entries: some Sequence<(Key, Value)>) {
-    self.init(entries) { _, _ in specificationFailure("Duplicate values for key") }
+  public init<Entries: Sequence<(Key, Value)>>(uniqueKeysWithValues entries: Entries) {
+    func refuse(_: Value, _: Value) -> Value { specificationFailure("Duplicate values for key") }
+    if Entries.self == FlatArray<(Key, Value)>.self {
+      let stored = unsafeBitCast(entries, to: FlatArray<(Key, Value)>.self)._iterator(isQuiet: true)
+      self.init(IteratorSequence(stored), uniquingKeysWith: refuse)
+    } else {
+      self.init(entries, uniquingKeysWith: refuse)
+    }
   }
 
   @inlinable
@@ -216,14 +267,14 @@ extension FlatDictionary: Equatable where Value: Equatable {
   @inlinable
   public static func == (left: Self, right: Self) -> Bool {
     left.count == right.count
-      && (left.entries.base == right.entries.base || left.allSatisfy { right[$0.key] == $0.value })
+      && (left.entries.storedBase == right.entries.storedBase || left.allStored { right[$0.key] == $0.value })
   }
 }
 
 extension FlatDictionary: Hashable where Value: Hashable {
   @inlinable
   public func hash(into hasher: inout Hasher) {
-    hasher.combine(reduce(0) { $0 ^ ($1.key.hashValue &* 31 &+ $1.value.hashValue) })
+    hasher.combine(entries.reduce(0) { $0 ^ ($1.key.hashValue &* 31 &+ $1.value.hashValue) })
   }
 }
 

@@ -4,17 +4,37 @@ import DistCheckLanguage
 ///
 /// These methods are more specific than the standard library's, so Swift prefers them. It still finds the others where
 /// the context needs its own `Array`.
-public protocol FlatSequence<Element>: Sequence {}
+public protocol FlatSequence<Element>: Sequence {
+  /// Whether the elements are in the order of a set or a dictionary, which operations with a closure need not see.
+  var _hasNoOrder: Bool { get }
+  /// - Parameter isQuiet: Whether to take the stored order, because the result will not depend on it.
+  func _iterator(isQuiet: Bool) -> Iterator
+  /// Gives this sequence's lack of an order to a new array, which a quiet iterator has filled.
+  func _passingOnOrder<Result>(to derived: FlatArray<Result>) -> FlatArray<Result>
+}
 
 extension FlatSequence {
+  @inlinable @inline(__always) public var _hasNoOrder: Bool { false }
+  @inlinable @inline(__always) public func _iterator(isQuiet: Bool) -> Iterator { makeIterator() }
+
+  @inlinable @inline(__always)
+  public func _passingOnOrder<Result>(to derived: FlatArray<Result>) -> FlatArray<Result> { derived }
+
+  @inlinable @inline(__always)
+  func collected<Result>(_ transform: (Element) throws -> Result?) rethrows -> FlatArray<Result> {
+    let hasNoOrder = _hasNoOrder
+    let results = try FlatArray(expecting: underestimatedCount, from: _iterator(isQuiet: hasNoOrder), transform)
+    return hasNoOrder ? _passingOnOrder(to: results) : results
+  }
+
   @inlinable @inline(__always)
   func kept(where isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> {
-    try FlatArray(expecting: underestimatedCount, from: self) { try isIncluded($0) ? .some($0) : nil }
+    try collected { try isIncluded($0) ? .some($0) : nil }
   }
 
   @inlinable @inline(__always)
   public func map<Result>(_ transform: (Element) throws -> Result) rethrows -> FlatArray<Result> {
-    try FlatArray(expecting: underestimatedCount, from: self) { .some(try transform($0)) }
+    try collected { .some(try transform($0)) }
   }
 
   @inlinable @inline(__always)
@@ -24,7 +44,7 @@ extension FlatSequence {
 
   @inlinable @inline(__always)
   public func compactMap<Result>(_ transform: (Element) throws -> Result?) rethrows -> FlatArray<Result> {
-    try FlatArray(expecting: underestimatedCount, from: self, transform)
+    try collected(transform)
   }
 
   @inlinable
@@ -36,6 +56,22 @@ extension FlatSequence {
 
   @inlinable
   public func sorted(by precedes: (Element, Element) throws -> Bool) rethrows -> FlatArray<Element> {
+    try sorted(by: precedes, areSame: { _, _ in false })
+  }
+
+  @inlinable @inline(__always)
+  func sorted(by precedes: (Element, Element) throws -> Bool, areSame: (Element, Element) -> Bool) rethrows
+    -> FlatArray<Element>
+  {
+    if _hasNoOrder {
+      var sorted = FlatArray(expecting: underestimatedCount, from: _iterator(isQuiet: true)) { $0 }
+      try sorted.sort(by: precedes)
+      // Only tied elements keep the order that they had.
+      let hasTies = try zip(sorted, sorted.dropFirst()).contains {
+        try !areSame($0, $1) && (!precedes($0, $1) || precedes($1, $0))
+      }
+      if !hasTies { return sorted }
+    }
     var sorted = FlatArray(self)
     try sorted.sort(by: precedes)
     return sorted
@@ -75,7 +111,7 @@ extension FlatSequence {
 
 extension FlatSequence where Element: Comparable {
   @inlinable
-  public func sorted() -> FlatArray<Element> { sorted(by: <) }
+  public func sorted() -> FlatArray<Element> { sorted(by: <, areSame: ==) }
 }
 
 // The standard library has more specific versions of these methods, which would make a call ambiguous.
@@ -83,12 +119,15 @@ extension FlatSequence where Element: Comparable {
 extension FlatSequence where Self: Collection {
   @inlinable @inline(__always)
   public func map<Result>(_ transform: (Element) throws -> Result) rethrows -> FlatArray<Result> {
-    try FlatArray(room: count) { results, count in
-      for element in self {
+    let hasNoOrder = _hasNoOrder
+    var iterator = _iterator(isQuiet: hasNoOrder)
+    let results = try FlatArray<Result>(room: count) { results, count in
+      while let element = iterator.next() {
         (results + count).initialize(to: try transform(element))
         count &+= 1
       }
     }
+    return hasNoOrder ? _passingOnOrder(to: results) : results
   }
 }
 

@@ -1,60 +1,108 @@
+import CDistCheckEngine
 import DistCheckLanguage
 
+// Each operation takes as long as Swift's own. For most, that is the length of the other sequence.
 extension FlatSet {
+  /// Nil unless the sequence is a set.
+  @inlinable @inline(__always)
+  static func cast<Other: Sequence<Element>>(_ other: Other) -> Self? {
+    Other.self == Self.self ? unsafeBitCast(other, to: Self.self) : nil
+  }
+
+  @inlinable @inline(__always)
+  public mutating func formUnion(_ other: some Sequence<Element>) {
+    if let other = Self.cast(other), isMask && other.isMask { return self = Self(mask: handle.mask | other.handle.mask) }
+    _ = DistCheckFlat.allStored(of: other) { element in
+      insert(element)
+      return true
+    }
+  }
+
+  @inlinable @inline(__always)
+  public mutating func subtract(_ other: some Sequence<Element>) {
+    if let other = Self.cast(other), isMask || !list.isLarge || count < 4 &* other.count {
+      Orders.current.pointee.removals &+= 1
+      return self = isMask && other.isMask ? Self(mask: handle.mask & ~other.handle.mask) : selecting(other, isIn: false)
+    }
+    _ = DistCheckFlat.allStored(of: other) { element in
+      remove(element)
+      return true
+    }
+  }
+
+  @inlinable
+  public mutating func formSymmetricDifference(_ other: some Sequence<Element>) {
+    _ = Self(other).allStored { element in
+      if remove(element) == nil { insert(element) }
+      return true
+    }
+  }
+
+  @inlinable public mutating func formIntersection(_ other: some Sequence<Element>) { self = intersection(other) }
+
   @inlinable @inline(__always)
   public func union(_ other: some Sequence<Element>) -> Self {
-    let other = Self(other)
-    if isMask && other.isMask { return Self(mask: handle.mask | other.handle.mask) }
     var union = self
-    for element in other { union.insert(element) }
+    union.formUnion(other)
     return union
   }
 
   @inlinable @inline(__always)
-  public func intersection(_ other: some Sequence<Element>) -> Self {
-    let other = Self(other)
-    return isMask && other.isMask ? Self(mask: handle.mask & other.handle.mask) : selecting(other, isIn: true)
-  }
-
-  @inlinable @inline(__always)
   public func subtracting(_ other: some Sequence<Element>) -> Self {
-    let other = Self(other)
-    return isMask && other.isMask ? Self(mask: handle.mask & ~other.handle.mask) : selecting(other, isIn: false)
+    var difference = self
+    difference.subtract(other)
+    return difference
   }
-
-  @inlinable
-  func selecting(_ other: Self, isIn: Bool) -> Self { filter { other.contains($0) == isIn } }
 
   @inlinable
   public func symmetricDifference(_ other: some Sequence<Element>) -> Self {
-    let other = Self(other)
-    return subtracting(other).union(other.subtracting(self))
+    var difference = self
+    difference.formSymmetricDifference(other)
+    return difference
   }
 
-  @inlinable public mutating func formUnion(_ other: some Sequence<Element>) { self = union(other) }
-  @inlinable public mutating func formIntersection(_ other: some Sequence<Element>) { self = intersection(other) }
-  @inlinable public mutating func subtract(_ other: some Sequence<Element>) { self = subtracting(other) }
+  @inlinable @inline(__always)
+  public func intersection(_ other: some Sequence<Element>) -> Self {
+    guard let other = Self.cast(other) else { return elements(in: other) }
+    if isMask && other.isMask { return Self(mask: handle.mask & other.handle.mask) }
+    return count <= other.count ? selecting(other, isIn: true) : other.selecting(self, isIn: true)
+  }
 
   @inlinable
-  public mutating func formSymmetricDifference(_ other: some Sequence<Element>) { self = symmetricDifference(other) }
+  func selecting(_ other: Self, isIn: Bool) -> Self { filter(isQuiet: true) { other.contains($0) == isIn } }
+
+  /// Stops as soon as it has met all elements.
+  @inlinable
+  func elements(in other: some Sequence<Element>) -> Self {
+    var met = Self()
+    _ = DistCheckFlat.allStored(of: other) { element in
+      if contains(element) { met.insert(element) }
+      return met.count < count
+    }
+    return met
+  }
 
   @inlinable @inline(__always)
   public func isSubset(of other: some Sequence<Element>) -> Bool {
-    let other = Self(other)
-    return isMask && other.isMask ? handle.mask & ~other.handle.mask == 0 : areAll(in: other, isIn: true)
+    guard let other = Self.cast(other) else { return elements(in: other).count == count }
+    if isMask && other.isMask { return handle.mask & ~other.handle.mask == 0 }
+    return count <= other.count && areAll(in: other, isIn: true)
   }
 
   @inlinable @inline(__always)
   public func isDisjoint(with other: some Sequence<Element>) -> Bool {
-    let other = Self(other)
-    return isMask && other.isMask ? handle.mask & other.handle.mask == 0 : areAll(in: other, isIn: false)
+    guard let other = Self.cast(other) else { return DistCheckFlat.allStored(of: other) { !contains($0) } }
+    if isMask && other.isMask { return handle.mask & other.handle.mask == 0 }
+    return count <= other.count ? areAll(in: other, isIn: false) : other.areAll(in: self, isIn: false)
   }
 
   @inlinable
-  func areAll(in other: Self, isIn: Bool) -> Bool { allSatisfy { other.contains($0) == isIn } }
+  func areAll(in other: Self, isIn: Bool) -> Bool { allStored { other.contains($0) == isIn } }
 
   @inlinable
-  public func isSuperset(of other: some Sequence<Element>) -> Bool { Self(other).isSubset(of: self) }
+  public func isSuperset(of other: some Sequence<Element>) -> Bool {
+    Self.cast(other)?.isSubset(of: self) ?? DistCheckFlat.allStored(of: other, contains)
+  }
 
   @inlinable
   public func isStrictSubset(of other: some Sequence<Element>) -> Bool {
@@ -79,7 +127,7 @@ extension FlatSet {
   public func subsets(ofSize sizes: some RangeExpression<Int>) -> FlatSet<Self> {
     // Trying all masks is only fast for a few elements.
     guard isMask, count <= 10 else {
-      return FlatSet<Self>(distinct: FlatArray(self).subsets(ofSize: sizes).map { Self($0) })
+      return FlatSet<Self>(distinct: storedElements.subsets(ofSize: sizes).map { Self($0) })
     }
     let whole = handle.mask
     let all = FlatArray<Self>(room: 1 &<< count) { subsets, count in

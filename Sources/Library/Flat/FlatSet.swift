@@ -27,7 +27,18 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
       self = unsafeBitCast(elements, to: Self.self)
     } else {
       self.init()
-      for element in elements { insert(element) }
+      formUnion(elements)
+    }
+  }
+
+  @inlinable @inline(__always)
+  public init<Elements: FlatTable<Element>>(_ elements: Elements) {
+    if Elements.self == Self.self {
+      self = unsafeBitCast(elements, to: Self.self)
+    } else {
+      self.init()
+      var iterator = elements._iterator(isQuiet: true)
+      while let element = iterator.next() { insert(element) }
     }
   }
 
@@ -43,24 +54,31 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   @inlinable @inline(__always) public var count: Int { isMask ? handle.mask.nonzeroBitCount : list.count }
   @inlinable @inline(__always) public var isEmpty: Bool { isMask ? handle.mask == 0 : list.isEmpty }
 
-  @inlinable public var startIndex: FlatIndex { FlatIndex(isMask ? handle.mask.trailingZeroBitCount : 0, in: handle) }
-  @inlinable public var endIndex: FlatIndex { FlatIndex(isMask ? UInt64.bitWidth : list.count, in: handle) }
+  @inlinable static var invalidIndex: StaticString { "Attempting to access Set elements using an invalid index" }
 
   @inlinable
-  func offset(of index: FlatIndex) -> Int {
-    require(index < endIndex, "Attempting to access Set elements using an invalid index")
-    return index.offset(in: handle)
+  public var startIndex: FlatIndex {
+    Orders.see(count: count)
+    return FlatIndex(rank: 0, of: count, in: handle)
+  }
+
+  @inlinable public var endIndex: FlatIndex { FlatIndex(rank: count, of: count, in: handle) }
+  @inlinable public func index(after index: FlatIndex) -> FlatIndex { index.next(in: handle, Self.invalidIndex) }
+  @inlinable public subscript(index: FlatIndex) -> Element { element(at: index.position(in: handle, Self.invalidIndex)) }
+
+  @inlinable
+  func element(at position: Int) -> Element {
+    guard isMask else { return list[position] }
+    var mask = handle.mask
+    for _ in 0..<position { mask &= mask &- 1 }
+    return Small.key(at: mask.trailingZeroBitCount)
   }
 
   @inlinable
-  public func index(after index: FlatIndex) -> FlatIndex {
-    let offset = offset(of: index)
-    return FlatIndex(isMask ? (handle.mask & ~1 &<< UInt64(offset)).trailingZeroBitCount : offset + 1, in: handle)
-  }
-
-  @inlinable
-  public subscript(index: FlatIndex) -> Element {
-    isMask ? Small.key(at: offset(of: index)) : list[offset(of: index)]
+  public var first: Element? {
+    Orders.see(count: count)
+    let round = Orders.beginWalk(count: count, in: nil)
+    return isEmpty ? nil : element(at: Orders.position(ofRank: 0, count: count, round: round))
   }
 
   @frozen
@@ -71,7 +89,7 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
     @inlinable @inline(__always)
     init(_ set: FlatSet) {
       mask = set.isMask ? set.handle.mask : 0
-      listed = set.isMask ? FlatArray.Iterator(from: FlatArray().base, count: 0) : set.list.makeIterator()
+      listed = set.isMask ? FlatArray.Iterator(from: FlatArray().newBase, count: 0) : set.list.makeIterator()
     }
 
     @inlinable @inline(__always)
@@ -83,7 +101,25 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   }
 
   @inlinable @inline(__always)
-  public func makeIterator() -> Iterator { Iterator(self) }
+  public func makeIterator() -> Iterator { _iterator(isQuiet: false) }
+
+  @inlinable @inline(__always)
+  public func _iterator(isQuiet: Bool) -> Iterator {
+    if isQuiet { return Iterator(self) }
+    Orders.see(count: count)
+    let round = Orders.beginWalk(count: count, in: nil)
+    return Iterator(_slowPath(round != 0) ? Self(distinct: storedElements.reordered(inRound: round)) : self)
+  }
+
+  @inlinable @inline(__always) public var _hasNoOrder: Bool { ce_trusts_closures() }
+
+  @inlinable @inline(__always)
+  public func _passingOnOrder<Result>(to derived: FlatArray<Result>) -> FlatArray<Result> {
+    derived.inOrderOfWalk(in: nil)
+  }
+
+  @inlinable
+  var storedElements: FlatArray<Element> { isMask ? FlatArray(expecting: count, from: Iterator(self)) { $0 } : list }
 
   @inlinable
   func position(of element: Element) -> Int? { list.position(of: element) { $0.pointee } }
@@ -94,31 +130,25 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   }
 
   @inlinable
-  public func firstIndex(of element: Element) -> FlatIndex? { ownIndex(of: element).map(forUser) }
-
-  @inlinable
-  public func firstIndex(where predicate: (Element) throws -> Bool) rethrows -> FlatIndex? {
-    try indices.first { try predicate(self[$0]) }.map(forUser)
-  }
-
-  /// Equal masks have the same handle, so a mask cannot tell whether an index is stale. It refuses the ones that it has
-  /// handed out, and the search starts again with Swift's own collections.
-  @inlinable
-  func forUser(_ index: FlatIndex) -> FlatIndex {
-    isMask ? FlatIndex(index.offset, in: FlatArray<Element>().handle) : index
-  }
-
-  @inlinable
-  func ownIndex(of element: Element) -> FlatIndex? {
-    guard isMask else { return position(of: element).map { FlatIndex($0, in: handle) } }
-    return contains(element) ? FlatIndex(Small.bit(of: element).trailingZeroBitCount, in: handle) : nil
+  public func firstIndex(of element: Element) -> FlatIndex? {
+    let bit = Small.bit(of: element)
+    let position = !isMask ? position(of: element) : contains(element) ? (handle.mask & (bit &- 1)).nonzeroBitCount : nil
+    return position.map { FlatIndex(position: $0, of: count, in: handle) }
   }
 
   @inlinable @inline(__always)
   public func filter(_ isIncluded: (Element) throws -> Bool) rethrows -> Self {
-    guard isMask else { return Self(distinct: try list.filter(isIncluded)) }
+    try filter(isQuiet: _hasNoOrder, isIncluded)
+  }
+
+  @inlinable @inline(__always)
+  func filter(isQuiet: Bool, _ isIncluded: (Element) throws -> Bool) rethrows -> Self {
+    var iterator = _iterator(isQuiet: isQuiet)
+    guard isMask else {
+      return Self(distinct: try FlatArray(expecting: count, from: iterator) { try isIncluded($0) ? .some($0) : nil })
+    }
     var mask: UInt64 = 0
-    for element in self where try isIncluded(element) { mask |= Small.bit(of: element) }
+    while let element = iterator.next() { if try isIncluded(element) { mask |= Small.bit(of: element) } }
     return Self(mask: mask)
   }
 
@@ -134,7 +164,7 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
 
   @inlinable
   mutating func insertIntoList(_ element: Element) -> (inserted: Bool, memberAfterInsert: Element) {
-    if isMask { self = Self(distinct: FlatArray(self)) }
+    if isMask { self = Self(distinct: storedElements) }
     if let position = position(of: element) { return (false, list[position]) }
     self = Self(distinct: list.appending(element, key: element))
     return (true, element)
@@ -142,26 +172,30 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
 
   @inlinable @discardableResult
   public mutating func update(with element: Element) -> Element? {
-    let old = remove(element)
-    insert(element)
-    return old
+    // Flat code has no `==` of its own, so equal elements are the same.
+    insert(element).inserted ? nil : element
   }
 
   @inlinable @discardableResult
-  public mutating func remove(_ element: Element) -> Element? { ownIndex(of: element).map { remove(at: $0) } }
+  public mutating func remove(_ element: Element) -> Element? {
+    if isMask {
+      guard contains(element) else { return nil }
+      Orders.current.pointee.removals &+= 1
+      self = Self(mask: handle.mask ^ Small.bit(of: element))
+      return element
+    }
+    guard let position = position(of: element) else { return nil }
+    defer { self = Self(distinct: list.removing(at: position) { $0 }) }
+    return list[position]
+  }
 
   @inlinable @discardableResult
-  public mutating func remove(at index: FlatIndex) -> Element {
-    let removed = self[index]
-    let offset = index.offset
-    self = isMask ? Self(mask: handle.mask ^ 1 &<< UInt64(offset)) : Self(distinct: list.removing(offset..<offset + 1))
-    return removed
-  }
+  public mutating func remove(at index: FlatIndex) -> Element { remove(self[index]).unsafelyUnwrapped }
 
   @inlinable @discardableResult
   public mutating func removeFirst() -> Element {
     require(!isEmpty, "Can't removeFirst from an empty Set")
-    return remove(at: startIndex)
+    return remove(first.unsafelyUnwrapped).unsafelyUnwrapped
   }
 
   @inlinable public mutating func popFirst() -> Element? { isEmpty ? nil : removeFirst() }
@@ -181,10 +215,10 @@ extension FlatSet: Hashable {
   }
 
   @inlinable
-  func hasSameElements(as other: Self) -> Bool { count == other.count && allSatisfy(other.contains) }
+  func hasSameElements(as other: Self) -> Bool { count == other.count && allStored(other.contains) }
 
   @inlinable
-  public func hash(into hasher: inout Hasher) { hasher.combine(reduce(0) { $0 ^ $1.hashValue }) }
+  public func hash(into hasher: inout Hasher) { hasher.combine(IteratorSequence(Iterator(self)).reduce(0) { $0 ^ $1.hashValue }) }
 }
 
 extension FlatSet: Sendable where Element: Sendable {}

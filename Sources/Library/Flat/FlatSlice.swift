@@ -16,10 +16,9 @@ public struct FlatSlice<Element>: RandomAccessCollection, MutableCollection, Fla
     storedBounds = bounds
   }
 
-  /// The trap makes the search start again with Swift's own collections.
   @inlinable @inline(__always)
   var bounds: Range<Int> {
-    require(!mayStandForArray || storedBounds.lowerBound == 0, "the indices of a concatenation are not known")
+    if mayStandForArray && storedBounds.lowerBound != 0 { leaveIndexToSwift() }
     return storedBounds
   }
 
@@ -59,7 +58,7 @@ public struct FlatSlice<Element>: RandomAccessCollection, MutableCollection, Fla
 
   @inlinable @inline(__always)
   public func makeIterator() -> FlatArray<Element>.Iterator {
-    FlatArray.Iterator(from: base.base + storedBounds.lowerBound, count: count)
+    base.iterator(from: base.base + storedBounds.lowerBound, count: count)
   }
 
   @inlinable @inline(__always)
@@ -118,7 +117,7 @@ extension FlatSlice: RangeReplaceableCollection, ExpressibleByArrayLiteral {
 extension ArraySlice {
   @inlinable
   public static func + (left: Self, right: FlatArray<Element>) -> FlatSlice<Element> {
-    require(left.startIndex == 0, "the indices of a concatenation are not known")
+    if left.startIndex != 0 { leaveIndexToSwift() }
     return FlatArray(left)[...].concatenated(with: right)
   }
 }

@@ -70,34 +70,60 @@ enum Small<Key> {
   static var size: Int? { isPossible ? MemoryLayout<Key>.size : nil }
 }
 
-/// A position in a flat set or dictionary. Any change to the collection invalidates it.
+/// A position in a flat set or dictionary.
 @frozen
 public struct FlatIndex: Comparable, Hashable, Sendable {
   @usableFromInline let owner: UInt64
-  @usableFromInline let offset: Int
+  /// Equal masks have the same handle, so only this tells whether one has lost an element and regained it.
+  @usableFromInline let removals: Int
+  @usableFromInline let count: Int
+  /// The number of elements before this one, in the order that the evaluation gets.
+  @usableFromInline let rank: Int
 
   @inlinable
-  init(_ offset: Int, in handle: Handle) {
+  init(rank: Int, of count: Int, in handle: Handle) {
     owner = handle.bits
-    self.offset = offset
-  }
-
-  /// Swift accepts some indices that this refuses. The search then starts again with Swift's own collections.
-  @inlinable
-  func offset(in handle: Handle) -> Int {
-    require(owner == handle.bits, "Attempting to access elements using an invalid index")
-    return offset
+    removals = handle.isMask ? Orders.current.pointee.removals : 0
+    self.count = count
+    self.rank = rank
   }
 
   @inlinable
-  public static func < (left: Self, right: Self) -> Bool { left.offset < right.offset }
+  init(position: Int, of count: Int, in handle: Handle) {
+    self.init(rank: Orders.rank(ofPosition: position, count: count, round: Orders.current.pointee.round), of: count, in: handle)
+  }
+
+  /// The stored position of the element. Whether Swift accepts the index of a collection that has changed depends on the
+  /// capacity of its table, so Swift's own collections have to decide that.
+  @inlinable
+  func position(in handle: Handle, _ message: StaticString) -> Int {
+    if owner != handle.bits || handle.isMask && removals != Orders.current.pointee.removals { leaveIndexToSwift() }
+    require(rank < count, message)
+    return Orders.position(ofRank: rank, count: count, round: Orders.current.pointee.round)
+  }
 
   @inlinable
-  public static func == (left: Self, right: Self) -> Bool { left.offset == right.offset }
+  func next(in handle: Handle, _ message: StaticString) -> Self {
+    _ = position(in: handle, message)
+    Orders.see(count: count)
+    return Self(rank: rank &+ 1, of: count, in: handle)
+  }
 
   @inlinable
-  public func hash(into hasher: inout Hasher) { hasher.combine(offset) }
+  public static func < (left: Self, right: Self) -> Bool {
+    Orders.see(count: left.count)
+    return left.rank < right.rank
+  }
+
+  @inlinable
+  public static func == (left: Self, right: Self) -> Bool { left.rank == right.rank }
+
+  @inlinable
+  public func hash(into hasher: inout Hasher) { hasher.combine(rank) }
 }
+
+@usableFromInline @inline(never)
+func leaveIndexToSwift() -> Never { raiseSignal(.undecidedIndex) }
 
 /// The messages are those of the standard library, so that a report does not depend on the build.
 @inlinable @inline(__always)

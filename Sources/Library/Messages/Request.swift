@@ -16,6 +16,8 @@ public struct Request: ReflectedCodable, Sendable {
   /// The path of the specification, as it appears in reports.
   public var path: String
   public var task: Task
+  /// What the command has found in the compiled code.
+  package var codeFacts: [CodeFacts] = []
 
   public init(key: UInt64, path: String, task: Task) {
     self.key = key
@@ -55,8 +57,6 @@ public struct Request: ReflectedCodable, Sendable {
     case sieve(Subject, code: String, path: String)
     /// Writes the analysis for a reduced search to `path`. `code` is the file with the LLVM IR of the specification.
     case analyze(Subject, code: String, path: String)
-    /// Writes hashes of what the model does in a sample of its states, as raw words instead of events.
-    case digest(Subject, stepLimit: Int)
     /// Searches as one of several ranks.
     case distribute(Distribution)
   }
@@ -470,7 +470,7 @@ extension Request.Task {
     case .list, .sizes, .distribute: nil
     case .check(let subject, _), .replay(let subject, _), .simulate(let subject, _), .compare(let subject, _),
       .verify(let subject, _), .drive(let subject, _), .write(let subject, _), .serve(let subject, _),
-      .outcomes(let subject, _, _, _), .digest(let subject, _),
+      .outcomes(let subject, _, _, _),
       .prove(let subject, _), .explain(let subject, _), .explore(let subject, _),
       .draw(let subject, _), .summarize(let subject, _), .sieve(let subject, _, _), .analyze(let subject, _, _):
       subject

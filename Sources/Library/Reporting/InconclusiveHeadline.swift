@@ -14,7 +14,9 @@ struct InconclusiveHeadline {
   }
 
   var reason: String {
-    switch (report.isComplete, report.stopReason) {
+    if report.stopReason == nil, let use = report.facts.hiddenInputs.first { return "the result can depend on \(use.text)" }
+
+    return switch (report.isComplete, report.stopReason) {
     case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }:
       "a quantity could not be fully checked"
     case (_, nil) where report.lacksTest: "a test that the verdict needs cannot run on this system"

@@ -31,12 +31,11 @@ struct Remarks {
     }
 
     remarks += report.notesOnFixedInputs.map(style.dim) + report.facts.links.lines(style)
-    if report.scenario != nil { return remarks + report.facts.unfinishedWork.notes.map(style.dim) }
+    if report.scenario != nil { return remarks + (report.facts.hiddenInputs.map(\.note) + report.facts.unfinishedWork.notes).map(style.dim) }
     if report.verdict == .holds && report.facts.isSymmetrySampled {
       note("symmetry was tested on only a sample of the states, which includes the first steps of every action")
     }
     remarks += temporalRemarks()
-    if let deadlock = report.hiddenDeadlock { remarks.append(style.dim(report.note(deadlock))) }
     remarks += report.specificationNotes.map(style.dim)
     if !report.omissions.isEmpty { remarks += (["not modelled:"] + report.omissions.map { "  \($0)" }).map(style.dim) }
     enumerate(report.facts.droppedRequests, after: "late requests dropped where they have no effect")

@@ -32,6 +32,7 @@ extension Report: JSONRecord {
     .sparse("unselected", \.facts.unselected), .sparse("declared", \.declaredProperties),
     .sparse("cores", \.facts.coreCount),
     .sparse("symmetrySampled", \.facts.isSymmetrySampled) { $0.facts.isSymmetrySampled },
+    .sparse("hiddenInputs", \.facts.hiddenInputs),
     .sparse("unfinishedWork", \.facts.unfinishedWork), .sparse("sideSeconds", \.facts.sideSeconds),
     .sparse("plan", \.facts.plan), .sparse("flatCollections", \.facts.rewriting),
     .sparse("stoppedForGrowth", \.facts.isStoppedForGrowth) { $0.facts.isStoppedForGrowth },
@@ -60,6 +61,7 @@ extension Report: JSONRecord {
     copy.actions = shownActions
     copy.quantities = quantities.map(\.published)
     copy.fault?.frames = []
+    for index in facts.hiddenInputs.indices { copy.facts.hiddenInputs[index].frames = [] }
     copy.facts.networkSets?.obstacle?.frames = []
     copy.fault?.trace = fault?.trace?.published
     for index in allocations.indices { copy.allocations[index].frames = [] }
@@ -80,7 +82,6 @@ extension Report.Remark: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("line", \.line), .key("text", \.text), .sparse("remedy", \.remedy), .sparse("file", \.file),
-    .sparse("hiddenDeadlock", \.isHiddenDeadlock) { $0.isHiddenDeadlock },
   ]
 }
 
@@ -244,5 +245,14 @@ extension Report.Line: JSONRepresentable {
 
 extension Report.ConditionCoverage.Outcome: JSONScalar {}
 extension FixedInput: JSONScalar {}
+extension HiddenInput: JSONScalar {}
+
+extension HiddenInputUse: JSONRecord {
+  package static let blank: Self = Self(.clock)
+  package static let keys: [JSONKey<Self>] = [
+    .key("input", \.input), .key("name", \.name), .key("file", \.file), .key("line", \.line),
+    .sparse("frames", \.frames),
+  ]
+}
 extension SideWork: JSONScalar {}
 extension SideWork.Reason: JSONScalar {}

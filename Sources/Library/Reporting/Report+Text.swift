@@ -134,13 +134,11 @@ extension Report {
     }
   }
 
-  package var hiddenDeadlock: Remark? { specificationRemarks.first(where: \.isHiddenDeadlock) }
-
   package func note(_ remark: Remark) -> String { "\(remark.text) (\(remark.file ?? specification):\(remark.line))" }
 
-  /// The notes other than the one on a hidden deadlock.
   package var specificationNotes: [String] {
-    specificationRemarks.filter { $0.remedy == nil && !$0.isHiddenDeadlock }.map(note) + facts.unfinishedWork.notes
+    specificationRemarks.filter { $0.remedy == nil }.map(note) + facts.hiddenInputs.map(\.note)
+      + facts.unfinishedWork.notes
   }
 
   /// The behaviours that the model leaves out, each with advice on how to add it. They matter only if the model holds.
@@ -206,7 +204,8 @@ extension CheckResult: CustomStringConvertible {
     let report = Report(
       self, specification: "", model: "check", allocations: [],
       expectation: .blank, abridgesTraces: true)
-    let notes = report.notesOnFixedInputs + facts.links.lines(.plain) + remarks.map(\.text) + facts.unfinishedWork.notes
+    let notes = report.notesOnFixedInputs + facts.links.lines(.plain) + remarks.map(\.text)
+      + facts.hiddenInputs.map(\.note) + facts.unfinishedWork.notes
     let steps = report.counterexample.map { $0.text(.plain) + [$0.overtaking].compactMap { $0 } } ?? []
     return ([report.headline(.plain), report.counts()] + notes + steps).joined(separator: "\n")
   }

@@ -78,7 +78,6 @@ public struct Report: Equatable, Sendable {
     package var remedy: String?
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
-    package var isHiddenDeadlock: Bool = false
   }
 
   package struct Scenario: Equatable, Sendable {
@@ -312,12 +311,6 @@ extension Report {
     faults = result.faults
     specificationRemarks = result.remarks.map {
       Remark(line: $0.location.line, text: $0.text, file: $0.location.companion(of: specification))
-    }
-    if let deadlock = result.hiddenDeadlock {
-      specificationRemarks.append(
-        Remark(
-          line: deadlock.location.line, text: deadlock.remark, file: deadlock.location.companion(of: specification),
-          isHiddenDeadlock: true))
     }
     if let faults, result.verdict == .holds, !result.isReduced {
       for action in result.actions where action.isTimeout && action.isOptional && action.coverage.enabled == 0 {

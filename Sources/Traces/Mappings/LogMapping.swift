@@ -84,6 +84,10 @@ public protocol ValueLogMapping {
   /// values. It is read once, after ``begin(_:)``.
   var specification: Spec { get }
 
+  /// The hidden inputs of the specification that the verdict may ignore, as with `accepting` on a model. The default is
+  /// none.
+  static var accepted: [FixedInput] { get }
+
   /// The parameters that take any value of their type from the log, as positions for each action's name. There are none
   /// by default.
   ///
@@ -130,6 +134,7 @@ extension ValueLogMapping {
   public static var pattern: String? { nil }
   public static func pattern(for file: String) -> String? { pattern }
   public static var readsSpanEvents: Bool { false }
+  public static var accepted: [FixedInput] { [] }
   public var openParameters: [String: [Int]] { [:] }
   @inlinable public var specification: Spec { Spec() }
   public var initial: [Spec.State]? { nil }

@@ -340,8 +340,12 @@ extern _Thread_local volatile uint64_t ce_crossings;
 /// These three functions record that the thread enters the specification's code, starts its next evaluation, and
 /// leaves.
 static inline void ce_enter(void) { ce_crossings |= 1; }
+static inline bool ce_is_evaluating(void) { return ce_crossings & 1; }
 static inline void ce_go_on(void) { ce_crossings += 2; }
 static inline void ce_leave(void) { ce_crossings = (ce_crossings | 1) + 1; }
+
+/// The first occurrence of a text in some bytes, or NULL. Swift does not see `memmem` on every system.
+const void *ce_find_bytes(const void *bytes, ptrdiff_t count, const char *text);
 
 /// The signal that aborts a thread's current evaluation. It is ignored outside an evaluation.
 #define CE_LEAVE SIGURG

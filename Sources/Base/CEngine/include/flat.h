@@ -15,7 +15,16 @@ enum {
   CE_FOR_EVER,
 };
 
-/// The contents of a flat collection. The elements below `count` never change.
+enum {
+  /// The contents come from `ce_edit`, and share their memory with other versions.
+  CE_IS_VERSION = 1,
+  /// A later version has changed that memory.
+  CE_IS_OUTDATED = 2,
+  /// The elements of this array are in the order of a set or a dictionary.
+  CE_HAS_NO_ORDER = 4,
+};
+
+/// The contents of a flat collection. They always stand for the same elements, which are read with `ce_stored_elements`.
 typedef struct ce_flat {
   void *elements;
   ptrdiff_t count;
@@ -29,6 +38,7 @@ typedef struct ce_flat {
   uint32_t spare;
   uint16_t searches;
   uint8_t lifetime;
+  uint8_t flags;
 } ce_flat;
 
 /// A set of small elements has no contents. Its handle has `CE_MASK_FLAG`, and a bit for each element. All these bits
@@ -46,6 +56,8 @@ typedef struct {
   char *end;
   char *start;
   ce_owned *owned;
+  /// Each initialiser of constants has its own number, and steps have 0.
+  uint64_t scope;
   uint8_t lifetime;
 } ce_arena;
 
@@ -79,6 +91,61 @@ static inline uint32_t ce_take_spare(ce_flat *contents) {
   contents->spare = 0;
   return spare;
 }
+
+// MARK: Versions of large collections
+
+/// Returns new contents with the same elements. The caller may write the element at `position`, unless that is -1, and may
+/// then add it or leave out elements at either end. A sequence of edits takes constant time for each.
+ce_flat *ce_edit(ce_flat *contents, ptrdiff_t stride, ptrdiff_t position);
+
+void *ce_restore_version(ce_flat *contents);
+void ce_pin_version(ce_flat *contents, const void *start, const void *end);
+
+static inline void *ce_stored_elements(ce_flat *contents) {
+  return __builtin_expect(contents->flags & CE_IS_OUTDATED, 0) ? ce_restore_version(contents) : contents->elements;
+}
+
+/// Keeps later edits away from some elements, to which an iterator points.
+static inline void ce_pin(ce_flat *contents, const void *start, const void *end) {
+  if (__builtin_expect(contents->flags & CE_IS_VERSION, 0)) ce_pin_version(contents, start, end);
+}
+
+// MARK: Iteration orders
+
+/// What the current evaluation has seen of the orders of sets and dictionaries, and which order it gets.
+typedef struct {
+  /// 0 is the stored order, 2k a rotation by k, and 2k + 1 its mirror image. -1 mirrors every other walk.
+  ptrdiff_t round;
+  /// The number of walks, and the most elements in one of them.
+  ptrdiff_t walks;
+  ptrdiff_t largest;
+  /// The dictionary of the latest walk. Its keys and its values have the same order.
+  const void *dictionary;
+  /// The number of removals from sets, each of which invalidates indices.
+  ptrdiff_t removals;
+  /// Whether the result can depend on the order of one of the walks.
+  bool isSeen;
+  /// Whether the library is listing a collection that it will sort.
+  bool isQuiet;
+} ce_order;
+
+extern _Thread_local ce_order ce_order_of_thread;
+static inline ce_order *ce_current_order(void) { return &ce_order_of_thread; }
+
+/// Whether the operations that take a closure count as seeing the order, because the closure may change something.
+extern bool ce_distrusts_closures;
+static inline bool ce_trusts_closures(void) { return !ce_distrusts_closures; }
+static inline void ce_distrust_closures(void) { ce_distrusts_closures = true; }
+
+void *ce_reveal_elements(ce_flat *contents);
+
+/// The elements, for code whose result can depend on their order.
+static inline void *ce_visible_elements(ce_flat *contents) {
+  bool isUnusual = contents->flags & (CE_IS_OUTDATED | CE_HAS_NO_ORDER);
+  return __builtin_expect(isUnusual, 0) ? ce_reveal_elements(contents) : contents->elements;
+}
+
+// MARK: Memory
 
 /// Zeroed memory that lasts at least as long as `contents`. Returns NULL if there is none.
 void *ce_allocate_index(const ce_flat *contents, ptrdiff_t size);

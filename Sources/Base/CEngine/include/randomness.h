@@ -8,12 +8,7 @@
 
 typedef struct {
   bool isFixed;       // whether the numbers come from the sequence below; a trap restores the value at its ce_guard
-  uint64_t seed;      // selects the sequence
-  uint64_t uuidSeed;  // changes only the numbers that `UUID()` gets
   uint64_t position;  // the count of the numbers that have been taken from the sequence
-  bool isWatched;     // whether the next draw stores its stack trace in `draw`, and turns this flag off
-  bool watchesOnlyUUIDs;
-  ce_fault draw;
 } ce_randomness;
 
 /// The settings of the calling thread.
@@ -21,9 +16,6 @@ ce_randomness *ce_current_randomness(void);
 
 /// Makes the generator obey those settings from now on. Returns false if that is not possible on this system.
 bool ce_intercept_randomness(void);
-
-/// Whether any thread has drawn a number under a ce_guard since the generator was intercepted.
-bool ce_has_drawn_randomness(void);
 
 /// The number of UUIDs that the steps and properties of all threads have taken from a fixed sequence.
 uint64_t ce_count_fixed_uuids(void);

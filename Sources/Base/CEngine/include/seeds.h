@@ -6,9 +6,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/// Replaces the seed of all hash values. Call this before the process creates its first set or dictionary.
-void ce_set_process_seed(uint64_t seed);
-
 /// While this is on, each new set or dictionary uses its address as its seed, even under SWIFT_DETERMINISTIC_HASHING.
 void ce_vary_hash_seeds(bool isOn);
 

@@ -25,7 +25,8 @@ final class RankProcess: @unchecked Sendable {
     self.runner = runner
     let distribution = Request.Distribution(
       library: try await MPIChoice.find().library, traits: try Self.traits(searches, runner), searches: searches)
-    let request = Request(key: .random(in: .min ... .max), path: runner.file.path, task: .distribute(distribution))
+    var request = Request(key: .random(in: .min ... .max), path: runner.file.path, task: .distribute(distribution))
+    request.codeFacts = try CacheEntry.codeFacts(of: program)
 
     let child: PipedProcess
     do {

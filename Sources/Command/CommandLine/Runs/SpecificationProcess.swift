@@ -49,7 +49,8 @@ struct SpecificationProcess: Sendable {
   func run(
     _ path: String, _ task: Request.Task, deadline: Deadline? = nil, progress: @escaping (Event) -> Void = { _ in }
   ) async throws -> Answer {
-    let request = Request(key: .random(in: .min ... .max), path: path, task: task)
+    var request = Request(key: .random(in: .min ... .max), path: path, task: task)
+    request.codeFacts = try CacheEntry.codeFacts(of: program)
     let frame = try Frame.bytes(of: request, number: 0, key: 0)
     let transcript = Transcript()
     var child = ChildProcess(program.path, role: role)

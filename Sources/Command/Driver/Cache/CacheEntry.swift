@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckMessages
 import DistCheckReporting
 import DistCheckSystem
@@ -41,7 +42,7 @@ package struct CacheEntry {
     guard isOwn(folder, S_IFDIR), isOwn(program, S_IFREG), access(program.path, X_OK) == 0,
       let descriptor = openManifest(lock: LOCK_SH),
       let data = try? Data(contentsOf: program, options: .alwaysMapped),
-      text(descriptor) == Self.manifest(inputs: inputs, program: data)
+      text(descriptor) == Self.manifest(inputs: inputs, program: data, in: folder)
     else { return nil }
     utimensat(AT_FDCWD, folder.path, nil, 0)
     return Lease(program: program, manifest: descriptor)
@@ -49,13 +50,14 @@ package struct CacheEntry {
 
   static func writeManifest(inputs: String, in work: URL) throws {
     let program = try Data(contentsOf: work.appending(path: "program"), options: .alwaysMapped)
-    try Data(manifest(inputs: inputs, program: program).utf8).write(to: work.appending(path: "manifest"))
+    try Data(manifest(inputs: inputs, program: program, in: work).utf8).write(to: work.appending(path: "manifest"))
   }
 
-  private static func manifest(inputs: String, program: Data) -> String {
+  private static func manifest(inputs: String, program: Data, in folder: URL) -> String {
     // A program whose runtime has been removed or replaced no longer matches its manifest, and is compiled again.
     let runtime = SwiftRuntime.identity(loadedBy: program).map { " \(Checksum.name(of: $0))" } ?? ""
-    return "\(magic)\nprogram \(program.count) \(Checksum.ofFile(program))\(runtime)\n\(inputs)"
+    let facts = (try? Data(contentsOf: folder.appending(path: factsName))).map { " \(Checksum.ofFile($0))" } ?? ""
+    return "\(magic)\nprogram \(program.count) \(Checksum.ofFile(program))\(runtime)\(facts)\n\(inputs)"
   }
 
   /// Whether the file has the given type and belongs to this user. A folder must also not be writable by anyone else.
@@ -91,6 +93,23 @@ package struct CacheEntry {
   private func text(_ descriptor: Descriptor) -> String? {
     let handle = FileHandle(fileDescriptor: descriptor.number, closeOnDealloc: false)
     return (try? handle.readToEnd()).flatMap { String(validating: $0, as: UTF8.self) }
+  }
+
+  // MARK: Facts about the code
+
+  private static let factsName: String = "facts"
+
+  static func write(_ facts: [CodeFacts], in work: URL) throws {
+    try Data(try JSON(encoding: facts).description.utf8).write(to: work.appending(path: factsName))
+  }
+
+  /// What was found in the code of a program. The manifest covers these facts, because a verdict relies on them.
+  package static func codeFacts(of program: URL) throws(CommandError) -> [CodeFacts] {
+    let file = program.deletingLastPathComponent().appending(path: factsName)
+    guard let text = try? String(contentsOf: file, encoding: .utf8),
+      let facts = try? JSON(parsing: text)?.decoded(as: [CodeFacts].self)
+    else { throw CommandError(.internalError, "\(file.path): cannot be read") }
+    return facts
   }
 
   // MARK: Cached model descriptions
@@ -148,7 +167,7 @@ package struct CacheEntry {
     if unlink(program.path) != 0 { rmdir(program.path) }
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
     let prefixes = [Self.notePrefix, Self.guardFilterPrefix, Self.reductionPrefix]
-    for name in names where name == Self.modelsName || prefixes.contains(where: name.hasPrefix) {
+    for name in names where [Self.modelsName, Self.factsName].contains(name) || prefixes.contains(where: name.hasPrefix) {
       unlink(folder.appending(path: name).path)
     }
     rmdir(folder.path)

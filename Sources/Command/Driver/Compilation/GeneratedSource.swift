@@ -193,15 +193,13 @@ enum GeneratedSource {
       + hiddenInputs(of: file, importsPackage: importsPackage)
   }
 
-  /// The statements that tell the program which hidden inputs to test for. An imported module can have all of them.
+  /// The statements that tell the program which sets and dictionaries to test in other orders.
   private static func hiddenInputs(of file: SpecificationFile, importsPackage: Bool) -> String {
     let variables = file.sources.map { SourceVariables(in: $0.source) }
     var statements = ""
 
     let hasHashTables = file.sources.contains { HashTableUse.occurs(in: $0.source) }
-    var ambientUse: AmbientUse = file.sources.reduce([]) { $0.union(AmbientUse(in: $1.source)) }
     if importsPackage, let modules = try? file.packageBuild.modules(of: SwiftPackage(around: file)) {
-      ambientUse.formUnion(modules.ambientUse)
       statements +=
         "; SpecificationProgram.declare(importedModules: \(modules.names), "
         + "inlinesHashTables: \(modules.hashTables.mayBeInlined), hasOwnHashTables: \(hasHashTables), "
@@ -215,27 +213,15 @@ enum GeneratedSource {
       statements += "; SpecificationProgram.declareEqualityWithoutHash()"
     }
 
-    if importsPackage || ambientUse.contains(.clock) { statements += "; SpecificationProgram.declareClocks()" }
-    if !ambientUse.isEmpty {
-      statements +=
-        "; SpecificationProgram.declare(namesClock: \(ambientUse.contains(.clock)), "
-        + "namesRandomNumbers: \(ambientUse.contains(.randomNumbers)))"
-    }
-
-    let mayShareState = importsPackage || variables.contains(where: \.mayShareState)
-    // If a hash value picks one of eight servers, 32 seeds miss a given server once in 70 models.
-    let hashSeedCount = file.mentions("hashValue") || file.mentions("finalize(") ? 32 : importsPackage ? 8 : 0
     let wordsOfRemarks: [StaticString] = ["Data", "Substring", "Slice", "OpaqueFields", "InState", "Glibc", "Darwin"]
-    guard mayShareState || hashSeedCount > 0 || wordsOfRemarks.contains(where: file.mentions) else { return statements }
+    guard importsPackage || wordsOfRemarks.contains(where: file.mentions) else { return statements }
 
     let declarations = zip(file.sources, variables).flatMap { source, variables in
       variables.declarations.map {
         "\($0.type)\t\($0.name)\t\(variables.line(of: $0))\tCheckedSpecification/\(source.name)"
       }
     }
-    return statements
-      + "; SpecificationProgram.declare(mayShareState: \(mayShareState), hashSeedCount: \(hashSeedCount), "
-      + "declarations: \(declarations.joined(separator: "\n").debugDescription))"
+    return statements + "; SpecificationProgram.declare(declarations: \(declarations.joined(separator: "\n").debugDescription))"
   }
 
   /// Trace validation needs no models, because it uses the instance that the mapping names.

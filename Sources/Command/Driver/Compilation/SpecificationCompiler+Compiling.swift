@@ -109,7 +109,7 @@ extension SpecificationCompiler {
     let limit = typeCheckerLimit.flatMap { ["-Xfrontend", $0] }
     let overlay = try overlayArguments(for: files.texts, at: files.compiledPaths, in: work)
     let flags = build.flags(in: dialect, mayOptimize: !omittedStages.contains(.optimization))
-    let options = flags + limit + overlay + moduleArguments
+    let options = flags + limit + overlay + moduleArguments + argumentsForSIL(of: build, in: work)
     return options + [files.generated] + files.compiledPaths + ["-o", work.program.path]
   }
 

@@ -10,7 +10,7 @@ import Synchronization
 /// work folder, and moves the program into the cache. If the file has errors, `make` may try one other `Dialect`.
 ///
 /// The extensions have the details: cache keys (`+Cache`), one run of the Swift compiler (`+Compiling`), runs that
-/// produce no program (`+Frontend`), `+Dialects`, `+Optimization`, `+Linking` and `+Flat`.
+/// produce no program (`+Frontend`), `+Dialects`, `+Optimization`, `+Linking`, `+Flat` and `+Inspection`.
 ///
 /// The compiler keeps these invariants:
 ///
@@ -131,8 +131,13 @@ struct SpecificationCompiler: Sendable {
         try Data(knownIR.utf8).write(to: work.program)
       } else {
         logBuild(build, inputs: inputs)
+        // An optimised build has no SIL that is still close to the source, so another core makes that meanwhile.
+        async let early = build.kind == .optimized || build.kind == .mutated ? try? codeFacts() : nil
         try await writeProgram(build, main: main, in: work, &diagnostics)
+        _ = await early
       }
+
+      if build.kind != .ir && build.kind != .object { try CacheEntry.write(try await codeFacts(from: work), in: work.url) }
 
       if modules.areOutdated {
         throw CommandError(.inconclusive, "\(file.path): its package has changed during the run; run distcheck again")

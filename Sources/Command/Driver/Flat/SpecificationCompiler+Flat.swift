@@ -37,8 +37,12 @@ extension SpecificationCompiler {
       return (.success(()), diagnostics)
     }
 
-    async let flat: Void = compileRewritten(build, in: work) {
+    async let flat: Void = compileRewritten(build, in: work) { hasNativeTables in
       try await reference.value.0.get()
+      // Swift's own tables would not tell flat code when their order is seen.
+      if try await codeFacts(from: referenceWork).contains(where: { $0.orders != nil }) && hasNativeTables {
+        throw FlatFailure(rewriting: .unused(because: "a dictionary literal without a type remains Swift's own"))
+      }
       return referenceWork.program.path
     }
     let (outcome, text) = await withTaskCancellationHandler(
@@ -53,9 +57,10 @@ extension SpecificationCompiler {
     }
   }
 
-  /// - Parameter reference: Waits for the object file of the user's own text.
-  private func compileRewritten(_ build: Build, in work: WorkFolder, reference: () async throws -> String) async throws
-  {
+  /// - Parameter waitForReference: Returns the object file of the user's own text.
+  private func compileRewritten(
+    _ build: Build, in work: WorkFolder, waitForReference: (_ hasNativeTables: Bool) async throws -> String
+  ) async throws {
     let sources = FlatSources(file)
     let texts = sources.texts
     let main =
@@ -75,6 +80,10 @@ extension SpecificationCompiler {
       flags + imports + overlay + moduleArguments(named: Self.flatModule) + [generated] + paths
         + ["-o", output, optimizer == nil ? "-c" : "-emit-irgen"], in: work)
     guard result.isSuccess else { throw FlatFailure(rewriting: rewriting(after: result.errors, in: paths[0])) }
+
+    let code = String(decoding: try Data(contentsOf: URL(fileURLWithPath: output)), as: UTF8.self)[...]
+    let hasNativeTables = code.has("_DictionaryStorage") || code.has("$sSD17dictionaryLiteral")
+    func reference() async throws -> String { try await waitForReference(hasNativeTables) }
 
     let isLinked =
       if let optimizer {

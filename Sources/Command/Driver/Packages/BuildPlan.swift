@@ -137,6 +137,19 @@ struct BuildPlan {
     return (flags + headerFolders(of: name).map { "-I\($0)" }).flatMap { ["-Xcc", $0] }
   }
 
+  /// The flags that decide what the sources of a Swift module mean, without those that say what to produce.
+  func languageFlags(of name: String) -> [String] {
+    let arguments = list("args", ofModule: name)
+    let options = [
+      "-Xcc", "-Xfrontend", "-default-isolation", "-enable-experimental-feature", "-enable-upcoming-feature",
+      "-module-cache-path", "-package-name", "-plugin-path", "-sdk", "-swift-version", "-target",
+    ]
+    let prefixes = ["-D", "-cxx-interoperability-mode", "-enable-bare-slash-regex", "-enable-testing", "-parse-as-library"]
+    let singles = zip([""] + arguments, arguments).filter { !options.contains($0) && prefixes.contains(where: $1.hasPrefix) }
+    return ["-module-name", name] + importFlags(of: name) + singles.map(\.1).filter { $0 != "-D" }
+      + (options + ["-D"]).flatMap { option in Self.values(of: option, in: arguments).flatMap { [option, $0] } }
+  }
+
   /// The system libraries that a module needs. The plan only has them for products, so these are the libraries of the
   /// smallest product that contains the module.
   func libraryFlags(of name: String) -> [String] {

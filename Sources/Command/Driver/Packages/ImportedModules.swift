@@ -15,7 +15,8 @@ struct ImportedModules: Sendable {
   private(set) var digest: String = ""
   private(set) var names: [String] = []
   private(set) var hashTables: ImportedHashTables = ImportedHashTables()
-  private(set) var ambientUse: AmbientUse = []
+  /// The Swift modules that the user edits, with the arguments that compile them.
+  private(set) var ownModules: [(name: String, arguments: [String])] = []
   private var products: [String] = []
 
   var isEmpty: Bool { products.isEmpty }
@@ -45,11 +46,8 @@ struct ImportedModules: Sendable {
     for name in self.names {
       let paths = plan.sources(of: name)
       hashTables.add(module: paths, editable: ownSources)
+      if paths.contains(where: ownSources.contains) { ownModules.append((name, plan.languageFlags(of: name) + paths)) }
       for path in paths { pathsByFileID["\(name)/\(path.split(separator: "/").last ?? "")"] = path }
-    }
-
-    for text in names.flatMap(plan.sources).compactMap(FileManager.default.contents) {
-      ambientUse.formUnion(AmbientUse(in: String(decoding: text, as: UTF8.self)))
     }
 
     compilerFlags = package.imports.flatMap(plan.importFlags)

@@ -9,9 +9,6 @@ extension Report {
     if specificationRemarks.contains(where: { $0.text.hasPrefix("the search has stopped early") }) {
       report.facts.isStoppedForGrowth = true
     }
-    for (index, remark) in specificationRemarks.enumerated() where remark.text.hasPrefix("possible hidden deadlock") {
-      report.specificationRemarks[index].isHiddenDeadlock = true
-    }
     if let scenario, scenario.trace == nil, scenario.disabledStep == nil,
       let claim = violatedProperty?.name.wholeMatch(of: /step \d+, (.*), is enabled/)
     {

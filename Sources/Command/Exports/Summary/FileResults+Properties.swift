@@ -73,10 +73,8 @@ extension FileResults {
     let results = groups.map { key, members -> PropertyResult in
       let first = members[0].claim
       let isLemma = members.allSatisfy { models[$0.model].report?.facts.lemmas.contains(first.name) ?? false }
-      let mayHideDeadlock = members.contains { models[$0.model].report?.hiddenDeadlock != nil }
-      let noDeadlock = mayHideDeadlock ? "no deadlock (but one may be hidden)" : "no deadlock"
       var result = PropertyResult(
-        name: first.kind == .deadlock ? noDeadlock : first.name.visible(), specification: key[0],
+        name: first.kind == .deadlock ? "no deadlock" : first.name.visible(), specification: key[0],
         rank: first.kind == .deadlock ? .deadlock : first.kind == .sometimes ? .goal : isLemma ? .lemma : .guarantee,
         marks: models.map { _ in nil })
       for (model, claim) in members { note(claim, of: models[model].report!, model: model, in: &result) }

@@ -133,11 +133,6 @@ extension FileResults {
 
   var specificationNotes: [String] { collect(\.specificationNotes).map(\.text) }
 
-  var hiddenDeadlocks: [String] {
-    collect { report in report.hiddenDeadlock.map { [report.note($0)] } ?? [] }
-      .map { "In \(names($0.models)), there is a \($0.text)." }
-  }
-
   /// A line for each network whose links come from field names.
   var links: [String] { collect { $0.facts.links.map(\.text) }.map(\.text) }
 

@@ -35,7 +35,7 @@ extension FileResults {
       closing = []
     }
     remarks +=
-      paragraph(hiddenDeadlocks, style.yellow) + sharedLinks.flatMap { paragraph([$0], style.yellow) } + closing
+      sharedLinks.flatMap { paragraph([$0], style.yellow) } + closing
     remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
     remarks += (links + omissions + specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(
       style.dim)
@@ -87,7 +87,7 @@ extension FileResults {
       (hasNoDeadlock ? 1 : 0, "no deadlock\(star)"), (vacuous, "\(vacuous) only trivially"),
       (open, "\(open) not fully checked"),
       (unevaluated, "\(counted(unevaluated, "property", "properties")) never evaluated"),
-      (hiddenDeadlocks.count, HiddenDeadlock.title), (inferred.count, inferred.shortWarning ?? "links by from and to"),
+      (inferred.count, inferred.shortWarning ?? "links by from and to"),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
       (broken, "\(broken) broken on purpose"),
     ]

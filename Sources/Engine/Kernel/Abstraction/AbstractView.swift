@@ -143,7 +143,7 @@ package struct AbstractView {
       results.append(("property \"\(property.name)\"", hashes?.reduce(0, &+)))
     }
     results.append(("the state constraint", system.isWithinConstraint(state) ? 1 : 0))
-    let isStuck = system.isStuck { !successors[$0].isEmpty }
+    let isStuck = system.isStandstill(state)
     let mayStop: Bool? = isStuck ? unlessFailing { evaluating { system.mayStop(state) } } : true
     results.append(("mayStop", mayStop.map { $0 ? 2 : 1 } ?? 0))
     return results

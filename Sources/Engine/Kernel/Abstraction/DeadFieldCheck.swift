@@ -47,7 +47,6 @@ package final class DeadFieldCheck {
     let targets = steps.map { $0.target.changed(by: resetter.reset) }
     let otherTargets = others.map { $0.target.changed(by: resetter.reset) }
     return steps.map(\.choice) == others.map(\.choice) && targets == otherTargets
-      && (!system.isStuck { action in steps.contains { $0.choice.action == action } }
-        || system.mayStop(state) == system.mayStop(image))
+      && (!system.isStandstill(state) || system.mayStop(state) == system.mayStop(image))
   }
 }

@@ -55,7 +55,7 @@ extension Packing {
     }
   }
 
-  fileprivate func changes(_ state: UnsafePointer<UInt64>, _ expand: ActionTable.Expand, _ ordinal: Int) -> Bool {
+  package func changes(_ state: UnsafePointer<UInt64>, _ expand: ActionTable.Expand, _ ordinal: Int) -> Bool {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: stateWords + 1) { memory in
       let successor = memory.baseAddress!
       successor.initialize(from: state, count: stateWords)

@@ -64,14 +64,14 @@ package final class SideBudget: Sendable {
   ) throws(Failure) -> Result {
     let before = elapsed
     let terms = account.withLock { $0 }
-    var own = work.takesShare ? share(of: terms, for: work, at: before) : .seconds(3_600)
+    var own = work.takesShare ? share(of: terms, for: work, at: before) : .seconds(work.isUnlimited ? 1 << 30 : 3_600)
     let untilDeadline = terms.deadline.map { $0 - before }
     if let untilDeadline, !terms.isLimitedByUser, work != .requestedSize { own = min(own, untilDeadline) }
     own = min(own * fraction, time ?? own)
 
     let resident = Int(ce_memory_footprint())
     let userMemory = maxResidentBytes.map { max($0, resident + Self.leastMemory) } ?? .max
-    let ownMemory = work == .requestedSize ? .max : resident + Self.memoryShare
+    let ownMemory = work.isUnlimited ? .max : resident + Self.memoryShare
     let userTime = terms.isLimitedByUser ? untilDeadline ?? own : own
     let limit = EvaluationLimit(
       min(own, userTime), maxResidentBytes: min(userMemory, ownMemory), obeysInterrupts: terms.obeysInterrupts)

@@ -5,13 +5,15 @@ package enum SideWork: String, Sendable {
   case preparation
 
   case stateSample
+  /// Only the shards of earlier releases name this work, `globalVariables` and `hashValues`.
   case randomNumbers
   case clock
   case bitFields
   case sharedState
-  /// Initialising the global and static variables again, which the two tests around it need.
   case globalVariables
   case iterationOrder
+  /// The same test in every state, for code that can see an order.
+  case allOrders
   case hashValues
   case flatCode
 
@@ -26,7 +28,10 @@ package enum SideWork: String, Sendable {
 
   /// Whether the work has to fit into the share of the time that side work gets. Preparation does not, because counts
   /// depend on it, and it is limited by its number of steps.
-  var takesShare: Bool { self != .preparation && self != .requestedSize }
+  var takesShare: Bool { self != .preparation && !isUnlimited }
+
+  /// Whether only the user's own limits stop the work.
+  var isUnlimited: Bool { self == .requestedSize || self == .allOrders }
 
   package var title: String {
     switch self {
@@ -38,21 +43,12 @@ package enum SideWork: String, Sendable {
     case .sharedState: "the test for variables outside the state"
     case .globalVariables: "the test of global and static variables"
     case .iterationOrder: "the test of iteration orders"
+    case .allOrders: "the test of iteration orders in every state"
     case .hashValues: "the test for dependence on hash values"
     case .flatCode: "the comparison with Swift's own collections"
     case .sharedLinks: "the search for a request and a reply on one link"
     case .growth: "the search for a field that grows"
     case .size, .requestedSize: "the analysis of the size"
-    }
-  }
-
-  /// What the user can do if the work is unavailable.
-  fileprivate var remedy: String? {
-    switch self {
-    case .clock: "remove the code that reads the clock, or check on Linux"
-    case .randomNumbers: "remove the code that draws random numbers or makes a UUID, or check on Linux"
-    case .globalVariables: "it needs the symbols of the compiled specification, so do not strip them"
-    default: nil
     }
   }
 
@@ -75,7 +71,7 @@ package enum SideWork: String, Sendable {
       case .timeout: "\(work.title) was stopped by --timeout"
       case .memory: "\(work.title) was stopped by --memory"
       case .interrupt: "\(work.title) was interrupted"
-      case .unavailable: "\(work.title) cannot run on this system\(work.remedy.map { "; \($0)" } ?? "")"
+      case .unavailable: "\(work.title) cannot run on this system"
       case .inLibrary:
         "only the distcheck command fully tests for dependence on iteration order, hash values and global variables"
       }

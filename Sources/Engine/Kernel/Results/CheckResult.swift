@@ -166,7 +166,8 @@ public struct CheckResult {
   /// `property "calm"`.
   public var unfinished: String?
   package var remarks: [(location: SourceLocation, text: String)] = []
-  package var hiddenDeadlock: HiddenDeadlock?
+  /// The system that was searched, as long as its states may still have to be tested in other iteration orders.
+  package var searched: TransitionSystem?
   package var omissions: [Omission] = []
   /// The steps that the search has sampled, until they have been tested for hidden inputs.
   package var sample: StepSample?

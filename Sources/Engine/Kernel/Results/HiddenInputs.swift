@@ -1,6 +1,5 @@
-/// The result of testing whether a model's behaviour depends on anything but its state: the iteration order of a set,
-/// a hash value, a random number, the clock, a global variable or a bit field. A run sees only one value of each such
-/// *hidden input*.
+/// The result of looking for a dependence on anything but the state: a `HiddenInput`, the iteration order of a set, or a
+/// bit field. A run sees only one value of each.
 package struct HiddenInputs {
   package typealias Test = (Scope, StepSample?, SideBudget) -> HiddenInputs
   package typealias Remark = (location: SourceLocation, text: String)
@@ -8,22 +7,31 @@ package struct HiddenInputs {
   package enum Scope {
     /// The reachable states, or some of them and the run's `StepSample`.
     case reachable
+    /// The same, but code that can see an iteration order is tested in all states of the system that was searched.
+    case searched(TransitionSystem)
     /// Only the run's `StepSample`.
     case visited
     /// The same, and only `TakenInstances`.
     case logged
     case traces([Trace])
-    /// The run has failed, perhaps because of a random number or the clock. The test looks only for those two.
+    /// The run has failed, perhaps because of a hidden input.
     case failure(Trace?)
     /// No state is tested, because those of the run depend on timing.
     case nothing
 
     package var isFailure: Bool { if case .failure = self { true } else { false } }
-    package var isReachable: Bool { if case .reachable = self { true } else { false } }
+    package var isReachable: Bool {
+      switch self {
+      case .reachable, .searched: true
+      default: false
+      }
+    }
   }
 
   /// The part of the specification that depends on a hidden input, if one was found.
   package var fault: CheckResult.Fault?
+  /// The hidden inputs that leave the result of the run open.
+  package var uses: [HiddenInputUse] = []
   /// What any result of the run has to be read with.
   package var warnings: [Remark] = []
   /// What a result without a violation assumes.
@@ -53,12 +61,19 @@ extension CheckResult {
   /// Only states that do not depend on the timing of threads are tested, so that the verdict is repeatable.
   package mutating func check(_ test: HiddenInputs.Test, within budget: SideBudget) {
     let start = ContinuousClock.now
-    let found = test(scopeOfHiddenInputs, sample, budget)
+    let scope = scopeOfHiddenInputs
+    let found = test(scope, sample, budget)
     elapsed += .now - start
     sample = nil
+    searched = nil
     facts.unfinishedWork = budget.unfinished
-    if found.fault == nil { remarks += found.warnings + (holds ? found.assumptions + found.gaps : []) }
-    guard found.fault != nil || holds && budget.unfinished.contains(where: \.withdrawsVerdict) else { return }
+    if found.fault == nil {
+      facts.hiddenInputs = found.uses
+      remarks += found.warnings + (holds ? found.assumptions + found.gaps : [])
+    }
+    let lacksTest = (holds || scope.isReachable) && budget.unfinished.contains(where: \.withdrawsVerdict)
+    let isOpen = !found.uses.isEmpty && (verdict == .holds || verdict == .violated)
+    guard found.fault != nil || isOpen || lacksTest else { return }
 
     fault = found.fault
     isEngineFault = false
@@ -73,7 +88,7 @@ extension CheckResult {
   private var scopeOfHiddenInputs: HiddenInputs.Scope {
     let traces = violated.compactMap(\.trace) + [scenarioTrace].compactMap(\.self)
     return switch verdict {
-    case .holds, .violated: traces.isEmpty ? .reachable : .traces(traces)
+    case .holds, .violated: traces.isEmpty ? searched.map { .searched($0) } ?? .reachable : .traces(traces)
     case .inconclusive: stopReason == .maxDepth || stopReason == nil ? .visited : .nothing
     case .specificationError: .failure(fault?.trace)
     }
@@ -93,7 +108,8 @@ extension SimulationResult {
       }
     let found = test(scope, sample, budget)
     guard found.fault != nil else {
-      notes = found.notes(budget)
+      notes = found.uses.map(\.note) + found.notes(budget)
+      hiddenInputs = found.uses
       if verdict == .inconclusive && budget.stopReason == .interrupt { stopReason = .interrupt }
       return
     }

@@ -85,6 +85,8 @@ public struct SimulationResult {
   public var elapsed: Duration = .zero
   /// What the test for hidden inputs has assumed, or has not finished.
   package var notes: [String] = []
+  /// The hidden inputs that the code can read, and that the model has not accepted.
+  package var hiddenInputs: [HiddenInputUse] = []
   public var peakMemory: Int = 0
   public var constants: [(name: String, value: Value)]
   public var properties: [Property]

@@ -78,7 +78,6 @@ package final class StepSample: @unchecked Sendable {
   private let lock: Mutex<Void> = Mutex(())
   private var reservoirs: [Reservoir]
   private var instanceCounts: [Int]
-  package private(set) var hasReaders: Bool = false
   /// The reservoirs that have accepted a firing in this level.
   private var changed: [Int] = []
 
@@ -159,12 +158,6 @@ package final class StepSample: @unchecked Sendable {
 
   private func capacity(of reservoir: Int) -> Int {
     isOfAction(reservoir) ? Self.firingsPerAction : Self.firingsPerInstance
-  }
-
-  /// The reservoir for the states in which the clock or a random number is read, by an action or by a predicate after it.
-  package func reservoir(ofReadsIn action: Int, isAfterStep: Bool) -> Int {
-    lock.withLock { _ in hasReaders = true }
-    return reservoir(ofAction: action, key: isAfterStep ? .max - 1 : .max)
   }
 
   // MARK: Adding firings

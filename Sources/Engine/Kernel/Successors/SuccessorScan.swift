@@ -89,14 +89,6 @@ package struct SuccessorScan {
     }
   }
 
-  /// Whether a state is a deadlock: nothing can happen except the crash of a role, and the system may not stop there.
-  package func isDeadlock(_ state: [UInt64]) -> Bool {
-    unlessFailing { () -> Bool? in
-      system.isStuck { action in !forEachSuccessor(of: state, action: action) { _, _ in false } }
-        && !evaluating { system.mayStop(state) }
-    } ?? false
-  }
-
   /// Returns nil if the instance is not enabled.
   package func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
     generate(choice, from: state) ? Array(UnsafeBufferPointer(start: successors, count: words)) : nil

@@ -21,6 +21,20 @@ public enum FixedInput: String, CaseIterable, Sendable {
   ///
   /// The functions `check` and `simulate` need `SWIFT_DETERMINISTIC_HASHING=1` in the environment for this.
   case fixedOrderEverywhere
+
+  /// `hashValue` and `Hasher` give the same results in every run, although they differ between the runs of a real program.
+  case fixedHashValues
+
+  /// Steps and properties may read the real clock. The verdict assumes that the time does not affect their results.
+  case realClock
+
+  /// Steps may change variables outside the state, such as a cache. The verdict assumes that those do not affect any
+  /// result.
+  case variablesOutsideState
+
+  /// Steps and properties may call functions of the system, such as those that read a file. The verdict assumes that a
+  /// call always has the same result.
+  case externalCalls
 }
 
 extension [FixedInput] {
@@ -31,6 +45,10 @@ extension [FixedInput] {
       case .fixedRandomNumbers: "one fixed sequence of random numbers"
       case .fixedOrderInImportedCode: "one iteration order in imported code"
       case .fixedOrderEverywhere: "one iteration order of all sets and dictionaries"
+      case .fixedHashValues: "one seed for hash values"
+      case .realClock: "that the clock has no effect"
+      case .variablesOutsideState: "that the variables outside the state have no effect"
+      case .externalCalls: "that calls of the system always have the same result"
       }
     }
     return isEmpty ? nil : phrases.joined(separator: " and ")

@@ -13,6 +13,8 @@ package struct Signal: Equatable, Sendable {
     case networkRead = 0
     /// The flat collections of one evaluation need too much memory. `flat.c` uses the raw value.
     case fullArena = 1
+    /// Flat collections cannot tell whether Swift would accept an index.
+    case undecidedIndex
     /// An evaluation has more combinations of answers from sealed networks than the search tries.
     case tooManyAnswers
 

@@ -26,7 +26,7 @@ public struct TransitionSystem {
   package var results: [ActionResult] = []
   /// The state constraint. States outside it are checked, but are neither counted nor explored further.
   public var isWithinConstraint: (UnsafeRawPointer) -> Bool
-  /// Whether the system may stop in a state. If it may not, and no action is enabled, the state is a deadlock.
+  /// Whether the system may stop in a state. If it may not, and no step changes the state, that is a deadlock.
   public var mayStop: (UnsafeRawPointer) -> Bool
   /// The kinds of identities that are interchangeable, in the order of their declaration.
   public var interchangeable: [Layout.IdentityKind]
@@ -40,6 +40,10 @@ public struct TransitionSystem {
   public internal(set) var faultLimits: FaultLimits?
   /// The layout of the specification's own state, if hidden fields have been appended to it.
   package var ownLayout: Layout?
+  /// The specification's own actions, if an abstraction has changed the successors of `actions`.
+  package var writtenActions: [ActionTable]?
+  /// What the compiled code can depend on. Nil if nobody has asked, as in a search that the engine starts itself.
+  package var codeFacts: CodeFacts?
   /// Nil if the system's states have no pooled values.
   package var poolUsage: PoolUsage?
   /// Runs after a search. Nil if the caller of the search looks for hidden inputs itself.

@@ -54,7 +54,7 @@ extension BreadthFirstSearch where Store: SavedStore {
     let saved = try loader.load(&reader, hasLiveness: liveness != nil)
     depth = saved.depth
     earlier = saved.counters
-    earlier.stopping = StoppingFacts(notes: notes, of: system)
+    earlier.stopping = StoppingFacts(notes: notes)
     findings.properties = saved.witnesses
     liveness?.nextPeriodicCheck = saved.nextPeriodicCheck
     frontier = saved.frontier

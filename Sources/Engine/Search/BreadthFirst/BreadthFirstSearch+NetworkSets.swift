@@ -80,8 +80,7 @@ extension BreadthFirstSearch {
     report.add(to: &result)
 
     var stopping = explicit.stopping
-    stopping.add(
-      StoppingFacts(isRestricted: !sets.mayStopEverywhere, stall: sets.stall.map { .init(depth: $0, action: $1) }))
+    stopping.add(StoppingFacts(isRestricted: !sets.mayStopEverywhere))
     stopping.add(to: &result, system)
     result.peakMemory = MachineMemory.peak
     return result

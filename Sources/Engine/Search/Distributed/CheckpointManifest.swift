@@ -60,7 +60,7 @@ extension CheckpointManifest {
 
     levels = try reader.readNumber("the number of levels", atMost: 1 << 48)
     var counters = try reader.readCounters(of: system, maxStates: 1 << 56)
-    counters.stopping = StoppingFacts(notes: notes, of: system)
+    counters.stopping = StoppingFacts(notes: notes)
     guard 1...counters.storedStates + 1 ~= levels else { throw reader.damaged("the number of levels is \(levels)") }
     totals = CheckpointTotals(
       counters: counters, witnesses: try reader.readWitnesses(of: system, depth: levels),

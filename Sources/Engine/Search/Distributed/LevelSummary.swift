@@ -27,6 +27,7 @@ extension LevelSummary {
       return action
     }
     counters.stopping = StoppingFacts(numbers: (0..<reader.number()).map { _ in reader.number() })
+    if reader.flag() { AmbientReads.noteReadOfAnotherProcess() }
     hasNextLevel = reader.flag()
     refusedFaults = reader.word()
     stopReason = StopReason(code: reader.word())
@@ -43,6 +44,7 @@ extension LevelSummary {
     for number in totals + counters.coverage.flatMap({ [$0.enabled, $0.taken, $0.newStates] }) { writer.put(number) }
     let stopping = counters.stopping.numbers
     for number in [stopping.count] + stopping { writer.put(number) }
+    writer.put(AmbientReads.hasOwnRead)
     writer.put(hasNextLevel)
     writer.put(refusedFaults)
     writer.put(stopReason?.code ?? 0)

@@ -18,6 +18,7 @@ struct ErrorRecovery: WorkerFeature {
   }
 
   let workspace: WorkerBlock
+  let stopping: StoppingCheck
   let state: UnsafeMutablePointer<State> = .filled(with: State())
 
   /// Identifies the evaluation that failed, records it, and makes `advance` continue after it.
@@ -48,8 +49,8 @@ struct ErrorRecovery: WorkerFeature {
           part: .mayStop, at: workspace.position(ofSource: workerState.pointee.source), fault: fault))
       workerState.pointee.source += 1
     case .surveying:
-      // An error in `mayStop` is not reported for a state that has steps, because no verdict depends on it. Just record
-      // that `mayStop` is not true everywhere.
+      // An error in `mayStop` is not reported for a state that a step changes, because no verdict depends on it.
+      if stopping.mayBeStall(workerState.pointee.source) { stopping.confirmStall(workerState.pointee.source) }
       workerState.pointee.stopping.isRestricted = true
       workerState.pointee.source += 1
     }

@@ -184,7 +184,6 @@ final class Expander<Store: StateStore> {
     }
 
     checkStopping(sourceCount: sourceCount)
-    if worker.sampler.seeksReaders() { worker.sampler.offerReaders(among: 0..<sourceCount) }
     workerState.pointee.exploredStates += sourceCount
     workerState.pointee.sourceCount = 0
   }

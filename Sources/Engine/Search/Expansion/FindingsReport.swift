@@ -63,6 +63,7 @@ struct FindingsReport {
       result.properties[system.properties.count].verdict = .violated
       result.properties[system.properties.count].trace = paths.popFirst()!.flatMap { trace($0) }
     }
+    if let deadlock { result.remarks += remarksOnIdleSteps(at: deadlock) }
     if let evaluationError { result.fault = locate(evaluationError, paths.popFirst()!) }
 
     // A `sometimes` property holds as soon as it has a witness, and is violated when a complete search found none.
@@ -122,6 +123,14 @@ struct FindingsReport {
       (try? trace.path.dropLast().states(in: system).last).map { !holds($0, trace.lastState) } ?? false
     case .sometimes, .possible, .temporal: false
     }
+  }
+
+  private func remarksOnIdleSteps(at deadlock: Position) -> [(location: SourceLocation, text: String)] {
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
+    let state = system.packing.unpack(deadlock.source.state)
+    guard let action = unlessFailing({ scan.firstEnabledAction(in: state) }) else { return [] }
+    return [(action.location, "\"\(action.name)\" is enabled in the deadlock, but changes nothing there")]
   }
 
   /// Replaces each counterexample with the most readable one of the same length, if minimisation was requested. If time

@@ -11,6 +11,8 @@ final class SampleChecks: WorkerFeature {
   let determinism: DeterminismCheck
   let sums: EvaluationSums?
   private let symmetryCheck: SymmetryCheck?
+  /// Tests the code that can tell identities apart, in every state. The samples only guard against bugs of our own.
+  private let suspectCheck: SymmetryCheck?
   private lazy var firingCheck: FiringCheck = FiringCheck(workspace.system, determinism, symmetryCheck)
   /// The number of permutations in the symmetry group, capped at 120.
   private let orbitSize: Int
@@ -25,12 +27,14 @@ final class SampleChecks: WorkerFeature {
     let symmetry = system.symmetry
     orbitSize = Int(min(120, symmetry?.permutationCount ?? 1))
     symmetryCheck = symmetry.map { SymmetryCheck($0, system) }
+    suspectCheck = symmetry.flatMap { SymmetryCheck.forSuspectParts($0, system) }
     reductionCheck = ReductionCheck(system, chooser)
   }
 
   func deallocate() {
     sums?.deallocate()
     symmetryCheck?.deallocate()
+    suspectCheck?.deallocate()
     canonicalSamples.deallocate()
   }
 
@@ -90,7 +94,9 @@ final class SampleChecks: WorkerFeature {
     if let (flaw, position) = determinism.examineAgain() { workerState.pointee.findings.note(flaw, at: position) }
   }
 
-  var samplesSymmetryOften: Bool { symmetryCheck != nil && workerState.pointee.storedBefore < 1_000_000 }
+  var samplesSymmetryOften: Bool {
+    suspectCheck != nil || symmetryCheck != nil && workerState.pointee.storedBefore < 1_000_000
+  }
 
   /// Compares source states with other states in their orbits. Every source is checked while few states are stored, and
   /// in the self-check. Later only a sample is checked, which does not depend on the worker.
@@ -99,15 +105,15 @@ final class SampleChecks: WorkerFeature {
   func checkSymmetry(isSample: Bool = false) {
     guard symmetryCheck != nil else { return }
     let isThorough = workerState.pointee.storedBefore < Self.allOrbitsTested || sums != nil
-    let rate: UInt64 = isSample ? 1 : samplesSymmetryOften ? 64 : 1024
+    let rate: UInt64 = isSample ? 1 : workerState.pointee.storedBefore < 1_000_000 ? 64 : 1024
     // Try extra permutations in a small model, where one random permutation per state would test too little.
     let further = min(orbitSize - 1, max(sums == nil ? 0 : 5, 600 / max(1, workerState.pointee.storedBefore)))
 
     for source in 0..<workerState.pointee.sourceCount where !control.pointee.isLeft {
       let seed = hash(packed(source), width: workspace.packing.width)
-      guard isThorough || seed & (rate - 1) == 0 else { continue }
-      var flaw: Flaw?
-      for image in 0...further where flaw == nil {
+      let state = block.sources + source * workspace.packing.stateWords
+      var flaw = suspectCheck?.asymmetry(of: state, thorough: true, seed: nil)
+      for image in 0...further where flaw == nil && (isThorough || seed & (rate - 1) == 0) {
         flaw = asymmetry(of: source, isThorough: isThorough && image == 0, seed: Int(seed >> 8) + image)
       }
       workspace.note(flaw, atSource: source)
@@ -122,7 +128,9 @@ final class SampleChecks: WorkerFeature {
 
   func checkInitialSymmetry() {
     // The initial states need not be symmetric if the search starts from one given state.
-    if workspace.system.start == nil, let asymmetry = symmetryCheck?.asymmetryOfInitialStates() {
+    if workspace.system.start == nil, 
+      let asymmetry = symmetryCheck?.asymmetryOfInitialStates() ?? suspectCheck?.asymmetryOfInitialStates()
+    {
       let first = workspace.packing.pack(workspace.system.initialStates[0])
       workerState.pointee.findings.flaw = (asymmetry, .state(first, depth: 1, nil))
     }

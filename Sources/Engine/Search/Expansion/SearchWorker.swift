@@ -23,8 +23,8 @@ final class SearchWorker {
     let checksItself = setup.plan.isOn(.selfCheck)
     self.number = number
     self.workspace = workspace
-    recovery = ErrorRecovery(workspace: workspace)
-    stopping = StoppingCheck(workspace, writtenActions: setup.writtenActions)
+    stopping = StoppingCheck(workspace)
+    recovery = ErrorRecovery(workspace: workspace, stopping: stopping)
     selection = workspace.system.reductions.relation.map { StepSelection($0, workspace) }
     coverCheck = setup.coverIndex.map { CoverCheck($0, workspace.system) }
     sampler = StepSampler(workspace)

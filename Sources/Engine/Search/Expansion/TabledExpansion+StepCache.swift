@@ -83,10 +83,9 @@ extension TabledExpansion {
 
   /// The equivalent of `Expander.checkStopping`. Returns false if the block has a deadlock.
   private func checkStopping(_ cache: StepCacheWorker) -> Bool {
-    let seeksStalls = workerState.pointee.stopping.seeksStalls(atDepth: workerState.pointee.depth)
     scratch.stalls.removeAll()
     for (index, source) in cache.sources.elements.enumerated() {
-      let isIdle = !source.hasStep || seeksStalls && !source.leadsElsewhere
+      let isIdle = !source.hasStep || !source.leadsElsewhere
       guard isIdle || !workerState.pointee.stopping.isRestricted else { continue }
       guard let mayStop = cache.predicates.mayStop(sources[index]) else { return false }
       if mayStop { continue }
@@ -129,7 +128,7 @@ extension TabledExpansion {
     /// The indices of the successors that have to be judged, and of those that the constraint excludes.
     let doubtful: FlatList<Int> = FlatList()
     let outside: FlatList<Int> = FlatList()
-    /// The source states that may be hidden deadlocks.
+    /// The source states that may be deadlocks although they have steps.
     let stalls: FlatList<Int> = FlatList()
     private let foundLabels: FlatList<UInt8> = FlatList()
 

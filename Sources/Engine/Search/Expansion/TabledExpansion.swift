@@ -176,7 +176,6 @@ final class TabledExpansion: WorkerFeature {
       workerState.pointee.stopping.isRestricted = true
     }
 
-    guard expander.worker.stopping.seeksStalls else { return }
     keys.worker.forEachUnchangedSource { source in
       if !keys.worker.mayStop(in: source) { confirmStall(source, expander) }
     }
@@ -242,10 +241,6 @@ final class TabledExpansion: WorkerFeature {
     defer { workerState.pointee.sourceCount = 0 }
     func load(_ source: Int) { expander.begin(sources + source, count: 1, depth: workerState.pointee.depth) }
 
-    if sampler.seeksReaders() {
-      expander.begin(sources, count: sourceCount, depth: workerState.pointee.depth)
-      sampler.offerReaders(among: 0..<sourceCount)
-    }
     if sampled.count > 0 {
       samplingTime += TableTrial.measure {
         for source in sampled.elements where !control.pointee.isLeft {

@@ -21,8 +21,6 @@ final class NetworkSetSupervisor {
   private static var trialShares: ClosedRange<Double> { 1 / 64...1 / 12 }
   /// The sets keep their turn while they need less than this share of the explicit search's work for their states.
   private static var payingShare: Double { 1 / 2 }
-  /// An explicit search needs at least this much memory for a state.
-  private static var bytesPerState: UInt64 { 8 }
 
   /// Nil before the first turn, and after the sets have been given up.
   private(set) var search: NetworkSetSearch?
@@ -121,13 +119,7 @@ final class NetworkSetSupervisor {
         return true
       }
       giveUp(NetworkSetStatistics.Obstacle(reason: "the specification does not confirm one of their findings"))
-    case .outOfMemory:
-      let mayFit = search.stateCount < setup.bounds.memory.word / Self.bytesPerState || setup.plan.isOn(.spilling)
-      guard mayFit else {
-        control.pointee.request(.memory)
-        return true
-      }
-      giveUp(NetworkSetStatistics.Obstacle(reason: "they need more memory than single states"))
+    case .outOfMemory: giveUp(NetworkSetStatistics.Obstacle(reason: "they ran out of memory"))
     case .givenUp(let obstacle): giveUp(obstacle)
     }
     return false

@@ -139,44 +139,4 @@ final class StepSampler: WorkerFeature {
     state(ofSource: 0).update(from: words, count: stateWords)
     _ = offerSteps(ofSource: 0) { $0 == action }
   }
-
-  // MARK: Readers of the clock and of random numbers
-
-  /// Whether to call `offerReaders` for the block that has just been explored.
-  ///
-  /// A guard that compares the real clock with a deadline may never be true, so no firing would lead the test to it.
-  /// Reads are counted for each place in the code, so a step that often logs the time does not hide such a guard.
-  @inline(__always)
-  func seeksReaders() -> Bool { ce_take_notable_read() }
-
-  @inline(never)
-  func offerReaders(among sources: Range<Int>) {
-    for source in sources where !control.pointee.isLeft {
-      ignoringTraps { [self] in
-        for action in workspace.system.actions.indices { offerReads(of: action, inSource: source) }
-      }
-    }
-    _ = ce_take_notable_read()
-  }
-
-  private func offerReads(of action: Int, inSource source: Int) {
-    let state = state(ofSource: source)
-    func offerIfRead(_ ordinal: Int, isAfterStep: Bool) {
-      guard ce_take_ambient_read(), let hash = sample.hash.of(state: state) else { return }
-      sample.offer(
-        Path.Choice(action: action, ordinal: ordinal), in: state, hash: hash,
-        to: sample.reservoir(ofReadsIn: action, isAfterStep: isAfterStep), origin(ofSource: source))
-    }
-
-    _ = ce_take_ambient_read()
-    scan.forEachSuccessor(of: state, action: action) { choice, successor in
-      offerIfRead(choice.ordinal, isAfterStep: false)
-      for check in workspace.checks.invariants + workspace.checks.goals { _ = evaluating { check.holds(successor) } }
-      for check in workspace.checks.steps { _ = evaluating { check.holds(state, successor) } }
-      _ = evaluating { workspace.system.isWithinConstraint(successor) }
-      offerIfRead(choice.ordinal, isAfterStep: true)
-      return true
-    }
-    offerIfRead(0, isAfterStep: false)
-  }
 }

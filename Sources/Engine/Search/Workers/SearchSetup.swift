@@ -8,8 +8,6 @@ struct SearchSetup {
   let options: SearchOptions
   let bounds: Bounds
   let workerCount: Int
-  /// The actions of `system` before a view or another abstraction has changed their successors.
-  let writtenActions: [ActionTable]
   /// Whether further checks run after the search. If so, even a complete search has to leave a checkpoint.
   let isFollowedByChecks: Bool
   let onProgress: ((Progress) -> Void)?

@@ -3,11 +3,13 @@ import DistCheckRuntime
 /// The cores that wait to be explored. They are taken in rounds, and in each round by their numbers.
 ///
 /// Cores are numbered as they are discovered, so most of them get the lists of all their predecessors before their turn.
+/// A model can have new cores forever, so a round ends at a limit, which grows from round to round.
 struct CoreQueue {
   private(set) var count: Int = 0
   /// A bit for each core.
   private let waiting: FlatList<UInt64> = FlatList()
   private var cursor: Int = 0
+  private var endOfRound: Int = 256
 
   func deallocate() { waiting.deallocate() }
 
@@ -21,6 +23,10 @@ struct CoreQueue {
   /// The queue must not be empty.
   mutating func take() -> Int {
     while true {
+      if cursor >= endOfRound {
+        endOfRound += endOfRound / 2
+        cursor = 0
+      }
       if cursor >> 6 >= waiting.count { cursor = 0 }
       let later = waiting[cursor >> 6] &>> UInt64(cursor & 63)
       guard later != 0 else {

@@ -19,6 +19,7 @@ final class NetworkQueries {
   /// Why `NetworkQueries` has ended an evaluation.
   enum Refusal: String {
     case sideEffect = "passes the network a predicate that has a side effect"
+    case unknownEffect = "passes the network a predicate, and not all of those are known to be free of side effects"
     case nesting = "nests two predicates over messages"
     case tooManyViews = "calls removeAll with too many different predicates"
     case countAfterSending = "counts the messages of a growing network after it has changed"
@@ -36,6 +37,8 @@ final class NetworkQueries {
   /// Whether the candidates are only the messages of the set. Otherwise they are all known messages, which makes
   /// results last longer, and gives different cores the same filters.
   var usesFewCandidates: Bool = false
+  /// Whether the compiled code has a predicate over messages that changes something.
+  var refusesPredicates: Bool = false
 
   private let diagrams: Diagrams
   private let filters: MessageFilters
@@ -218,6 +221,7 @@ final class NetworkQueries {
   }
 
   private func beginPredicate(on view: View, caller: Int) {
+    if refusesPredicates { refuse(.unknownEffect) }
     if probe.isRunning { refuse(.nesting) }
     probe.begin(calledFrom: caller)
     let limit = replay?.callCount ?? .max

@@ -159,7 +159,6 @@ package final class NetworkSetSearch {
   package var isComplete: Bool { pass.isFinished && !pass.judge.hasFinalFinding && !isCut }
   package var unexploredCount: UInt64 { sets.unexploredCount }
   package var mayStopEverywhere: Bool { !pass.judge.isRestricted }
-  package var stall: (depth: Int, action: Int)? { pass.judge.stall }
   package var sample: StepSample { model.learner.sample }
 
   // The following counts are those of a finished search. A count that does not fit into `Int` is `Int.max`.

@@ -26,8 +26,6 @@ final class SetJudge {
   private(set) var hasFinalFinding: Bool = false
   /// Whether `mayStop` was false in some state.
   private(set) var isRestricted: Bool = false
-  /// The first state that may not stop although no step changes it, with the first action that is enabled there.
-  private(set) var stall: (depth: Int, action: Int)?
 
   private let model: SetModel
   private let diagrams: Diagrams
@@ -127,23 +125,12 @@ final class SetJudge {
     }
     let idle = cover.takeUncovered(of: set, in: model)
     model.partition(idle, by: CompiledParts.mayStop, in: core) { lists, status in
-      if status != .holds { checkIdle(lists, in: core, depth: depth, isError: status == .isError) }
+      if status != .holds { note(status == .isError ? .error(.mayStop) : .deadlock, core, lists, depth: depth) }
     }
   }
 
   private func unchangedLists(of step: SetStep, in core: Int) -> Diagram {
     guard case .leads(core, let effect) = step.result else { return .empty }
     return model.effects.unchanged(among: step.others, under: effect, receiving: step.message)
-  }
-
-  /// - Parameter set: States that no step changes, and in which `mayStop` is not true.
-  private func checkIdle(_ set: Diagram, in core: Int, depth: Int, isError: Bool) {
-    model.steps.forEachStep(from: core, set) { step in
-      guard !parts.actions[step.action].isCrash else { return }
-      cover.add(step, step.others, in: model)
-      if !isError && (depth, step.action) < stall ?? (.max, 0) { stall = (depth, step.action) }
-    }
-    let stuck = cover.takeUncovered(of: set, in: model)
-    if !stuck.isEmpty { note(isError ? .error(.mayStop) : .deadlock, core, stuck, depth: depth) }
   }
 }

@@ -85,6 +85,7 @@ final class SetLearner {
     self.maxCandidates = maxCandidates
     sample = StepSample(system)
     queries = NetworkQueries(diagrams, filters, control)
+    queries.refusesPredicates = system.codeFacts.map { $0.hasImpureMessagePredicate || !$0.isKnown } ?? false
     runner = SealedRunner(parts, coder, sample, queries, in: memory)
     scan = SuccessorScan(system)
     batch = SuccessorBatch(stateWords: coder.stateWords, in: memory)
@@ -110,7 +111,6 @@ final class SetLearner {
   func learn(_ job: SealedRunner.Job, _ situation: Situation) -> Bool {
     guard !diagrams.isAborted else { return false }
     load(situation)
-    _ = ce_take_ambient_read()
     var outcome: SealedRunner.Outcome
     repeat {
       queries.beginRun()
@@ -119,12 +119,6 @@ final class SetLearner {
 
     if runner.wasAbandoned && !isStopped {
       giveUp(because: part(of: job), "passes the network a predicate that takes too long for some message")
-      return false
-    }
-
-    // The test for hidden inputs needs the single states in which that happens.
-    guard !ce_take_ambient_read() else {
-      giveUp(because: part(of: job), "reads the clock or a random number")
       return false
     }
 

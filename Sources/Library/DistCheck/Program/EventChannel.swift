@@ -97,8 +97,6 @@ final class EventChannel: Sendable {
   }
 
   /// Answers a request for a digest, which gets no events.
-  func send(words: [UInt64]) { write(words.withUnsafeBytes { Array($0) }) }
-
   func show(_ progress: Progress) { show(progress, suggesting: nil, warning: nil) }
 
   func show(_ progress: Progress, suggesting suggestions: [Suggestion]?, warning: String?) {
@@ -115,12 +113,12 @@ final class EventChannel: Sendable {
   }
 
   /// Says that a search has finished, and that only the tests for hidden inputs are left.
-  func showLastTests(after result: CheckResult) {
+  func showLastTests(after result: CheckResult, areLong: Bool) {
     var event = Event.SearchProgress(
       distinctStates: result.distinctStates, generatedStates: result.generatedStates, depth: result.depth, queued: 0,
       seconds: result.elapsed / .seconds(1), memory: result.peakMemory, property: nil,
-      activity: "testing for hidden inputs")
-    event.isNearlyDone = true
+      activity: areLong ? "testing every state in other iteration orders" : "testing for hidden inputs")
+    event.isNearlyDone = !areLong
     send(.searched(event))
   }
 

@@ -28,8 +28,6 @@ extension Model {
   }
 
   /// The name has no sizes. It can differ from the specification that lists the model.
-  var specificationName: String { "\(type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? "" }
-
   var traits: ModelTraits {
     var traits = ModelTraits(
       specification: specificationName,

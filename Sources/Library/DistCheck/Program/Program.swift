@@ -21,10 +21,9 @@ struct Program {
     channel.send(.began(.models))
     SpecificationProgram.mutant = task.subject?.mutant ?? 0
     if case .replay = task { UnusedLink.isRefused = false }
-    if ProgramTraits.hasGlobals { GlobalVariables.record() }
+    let sharesVariables = ProgramTraits.codeFacts.contains { $0.hiddenInputs.contains { $0.input == .variable } }
+    if ProgramTraits.hasGlobals || sharesVariables { GlobalVariables.record() }
     switch task {
-    case .digest(let subject, let stepLimit):
-      channel.send(words: SampleDigest(of: try mapped(subject).system(), stepLimit: stepLimit).words)
     case .list: list(try models())
     case .distribute(let distribution): distribute(distribution)
     case .sizes(let log):
@@ -32,7 +31,9 @@ struct Program {
       channel.send(.sizes(try logEntry.sizes(for: log)))
     case .verify(let subject, let request): try VerifyTask(self, subject, request).run()
     case .drive(let subject, let request): try DriveTask(self, subject, request).run()
-    case .check(let subject, let request): try CheckTask(findWithFlatCode(subject), request.normalized, in: world).run()
+    case .check(let subject, let request):
+      let canStartAgain = world == nil && request.options.checkpoint == nil && request.resumeFolder == nil
+      try CheckTask(findWithFlatCode(subject, canStartAgain: canStartAgain), request.normalized, in: world).run()
     case .replay(let subject, let token): try ReplayTask(target: find(subject), text: token).run()
     case .serve(let subject, let path): try SpecificationServer(find(subject).system().named()).serve(path, channel)
     case .write(let subject, let request): try LogTask(find(subject), request).run()
@@ -154,7 +155,7 @@ struct Program {
       guard world.sum(ce_interrupted() ? 1 : 0) == 0 else { break }
       ProgramNumbers.reset()
       do {
-        try run(.check(search.subject, search.check), in: world)
+        try AmbientReads.recording { () throws(Event.Failure) in try run(.check(search.subject, search.check), in: world) }
       } catch  where world.rank > 0 {
         Checker.decline(world, because: error.message + (error.fault ?? ""))
       } catch { channel.send(.failed(error)) }

@@ -73,7 +73,10 @@ public enum SpecificationProgram {
         name: name, sizeNames: sizeNames, pattern: { Mapping.pattern(for: $0) },
         readsSpanEvents: Mapping.readsSpanEvents, sizes: { try Mapping.sizes($0) },
         interpreter: { MappedLog(Mapping()) },
-        model: { Model("log", (($0 as? MappedLog<Mapping>)?.pristine ?? Mapping()).specification) })
+        model: { interpreter in
+          let mapping = (interpreter as? MappedLog<Mapping>)?.pristine ?? Mapping()
+          return Mapping.accepted.reduce(Model("log", mapping.specification)) { $0.accepting($1) }
+        })
     }
 
     @usableFromInline
@@ -125,18 +128,6 @@ public enum SpecificationProgram {
   /// Declares that the specification's source defines `==` but no `hash(into:)`, which an error message then mentions.
   public static func declareEqualityWithoutHash() { ProgramTraits.hasEqualityWithoutHash = true }
 
-  /// Declares that the specification's source may read a clock.
-  public static func declareClocks() { ProgramTraits.mayReadClock = true }
-
-  /// Declares which inputs the source of the specification or of its imported modules asks the system for.
-  public static func declare(namesClock: Bool, namesRandomNumbers: Bool) {
-    ProgramTraits.namesClock = namesClock
-    ProgramTraits.namesRandomNumbers = namesRandomNumbers
-  }
-
-  /// Has no effect.
-  public static func declareNoSideEffects() {}
-
   /// The specifications as they were compiled against flat collections. Empty if they were not.
   nonisolated(unsafe) private(set) static var flatEntries: [Entry] = []
 
@@ -146,18 +137,8 @@ public enum SpecificationProgram {
     FlatCode.isLinked = true
   }
 
-  /// Declares what else the specification's behaviour might depend on, apart from its state.
-  ///
-  /// - Parameters:
-  ///   - mayShareState: Whether the source may change a global, an object or a captured variable.
-  ///   - hashSeedCount: The number of processes with other hash values that each model is compared in.
-  ///   - declarations: The lines of the source's properties and globals, for reports.
-  public static func declare(mayShareState: Bool, hashSeedCount: Int, declarations: String) {
-    ProgramTraits.mayShareState = mayShareState
-    ProgramTraits.hashSeedCount = hashSeedCount
-    ProgramTraits.declarations = declarations
-    if mayShareState { ProgramTraits.hasGlobals = true }
-  }
+  /// Declares the lines of the source's properties and globals, for reports.
+  public static func declare(declarations: String) { ProgramTraits.declarations = declarations }
 
   /// Declares the modules that the specification imports from its package.
   ///
@@ -170,6 +151,7 @@ public enum SpecificationProgram {
     importedModules: [String], inlinesHashTables: Bool, hasOwnHashTables: Bool, declarations: String
   ) {
     ImportedCode.modules = importedModules
+    ProgramTraits.hasGlobals = true
     ImportedCode.inlinesHashTables = inlinesHashTables
     ImportedCode.declarations = declarations
     ProgramTraits.hasOwnHashTables = hasOwnHashTables
@@ -177,11 +159,11 @@ public enum SpecificationProgram {
 
   /// Answers the request, and exits. `log` is the log mapping, if one was compiled with the specification.
   public static func run(_ entries: [Entry], log: LogEntry? = nil) -> Never {
-    HashValueCheck.adoptSeed()
     ProgramTraits.ownsProcess = true
     _ = FixedRandomNumbers.areAvailable
     _ = FixedClock.isAvailable
     let channel = EventChannel()
+    ProgramTraits.codeFacts = channel.request.codeFacts
     do throws(Event.Failure) {
       try Program(entries: entries, logEntry: log, channel: channel).run(channel.request.task)
     } catch { channel.send(.failed(error)) }

@@ -4,7 +4,7 @@ import DistCheckMessages
 
 extension Program {
   /// The subject's model, which runs flat code if the program has any.
-  func findWithFlatCode(_ subject: Request.Subject) throws(Event.Failure) -> Target {
+  func findWithFlatCode(_ subject: Request.Subject, canStartAgain: Bool = true) throws(Event.Failure) -> Target {
     var target = try find(subject)
     // A scenario takes only a few steps.
     guard FlatCode.isLinked, target.model.script == nil || subject.start != nil else { return target }
@@ -13,7 +13,7 @@ extension Program {
     guard let model = try? FlatCode.makingConstants({ () throws(Event.Failure) in try flat.find(subject).model }) else {
       throw .retry(.cannotUseFlatCode, because: "the rewritten model cannot be set up")
     }
-    target.flatCode = FlatCode(model)
+    target.flatCode = FlatCode(model, canStartAgain: canStartAgain)
     return target
   }
 }
@@ -35,6 +35,9 @@ extension Target {
     guard let flatCode else { return }
     if let fault, fault.fault.signal?.kind == .fullArena {
       throw .retry(.flatCodeHasFailed, because: "\(fault.place) copies too many elements in one step")
+    }
+    if let fault, fault.fault.signal?.kind == .undecidedIndex {
+      throw .retry(.flatCodeHasFailed, because: "\(fault.place) uses an index that only Swift's own collections can judge")
     }
     if let objection = flatCode.objection { throw .retry(.flatCodeHasFailed, because: objection) }
   }

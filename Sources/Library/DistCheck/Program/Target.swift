@@ -117,6 +117,7 @@ struct Target {
     var declaration: String?
     do { system = try (flatCode?.replacingFunctions(of: model) ?? model).lowered() } catch { throw failure(error) }
     if let objection = flatCode?.objection { throw .retry(.cannotUseFlatCode, because: objection) }
+    if let equality = system.codeFacts?.ignoredEquality { throw refusal(of: equality) }
     // Tasks call `hiddenInputs(in:)` instead, which tests more.
     system = system.withoutHiddenInputTest
 
@@ -167,6 +168,16 @@ struct Target {
     ignoringTraps { trace = try? Trace(system.upgraded(token).path, of: system) }
     guard let trace else { throw refusal("the model \"\(model.name)\" cannot take all the steps of this token") }
     return GuidedExecution(of: system, trace)
+  }
+
+  private func refusal(of equality: CodeFacts.IgnoredEquality) -> Event.Failure {
+    let message = """
+      \(equality.type) has its own ==, but a \(equality.container) compares its elements field by field; \
+      remove that ==, or pass a predicate, as in `contains { $0 == element }`
+      """
+    var failure = Event.Failure.specification(.evaluationError, message, line: equality.location.line, model: model)
+    failure.file = equality.location.companion(of: program.channel.request.path)
+    return failure
   }
 
   func failure(_ error: SpecificationError) -> Event.Failure {

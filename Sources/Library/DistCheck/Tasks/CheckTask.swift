@@ -67,7 +67,7 @@ struct CheckTask: ModelTask {
       try quantities.writeMarkovModelFirst(to: file, plan)
     }
     var result = if let known = early?.result { known } else { try search(checker) }
-    let test = target.hiddenInputs(in: plain) { [channel, result] in channel.showLastTests(after: result) }
+    let test = target.hiddenInputs(in: plain) { [channel, result] in channel.showLastTests(after: result, areLong: $0) }
     result.check(test, within: .current)
     try target.requireFlatCodeToHold(after: result.fault)
     if target.flatCode != nil { result.facts.rewriting = .used }

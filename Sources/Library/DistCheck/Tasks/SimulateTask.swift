@@ -65,6 +65,7 @@ struct SimulateTask: ModelTask {
     if result.stopReason == .timeout { SideBudget.current.allow(max(testingTime ?? .zero, .milliseconds(400))) }
     result.check(target.hiddenInputs(in: system), on: walked.sample, within: .current)
     try target.requireFlatCodeToHold(after: result.fault)
+    if result.fault == nil { try target.refuse(result.hiddenInputs) }
 
     var report = SimulationReport(
       result, specification: specification, model: model.name,

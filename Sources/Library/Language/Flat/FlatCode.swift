@@ -1,4 +1,6 @@
+import CDistCheckEngine
 import DistCheckKernel
+import Synchronization
 
 /// A model that the command has compiled a second time, against flat collections.
 ///
@@ -13,8 +15,19 @@ package final class FlatCode {
   /// Why the flat code cannot be trusted, once that is known.
   package var objection: String?
 
+  /// Whether the reference takes over the evaluations that flat code cannot decide. That costs time in all others, so it
+  /// is left to searches that cannot start again with Swift's own collections.
+  private let fallsBack: Bool
+  private let fallbackCount: Atomic<Int> = Atomic(0)
+  package var hasUsedReference: Bool { fallbackCount.load(ordering: .relaxed) > 0 }
+
   /// - Parameter model: It must have been made inside `makingConstants`.
-  package init(_ model: Model) { self.model = model }
+  package init(_ model: Model, canStartAgain: Bool = true) {
+    let facts = ProgramTraits.codeFacts.filter { $0.specification == model.specificationName }
+    self.model = model
+    fallsBack = !canStartAgain && facts.contains(where: \.hasUnusualIndices)
+    if facts.contains(where: \.hasImpureClosure) { ce_distrust_closures() }
+  }
 
   /// Runs flat code whose collections have to outlast the current evaluation.
   package static func makingConstants<Result, Failure>(_ body: () throws(Failure) -> Result) throws(Failure) -> Result {
@@ -35,9 +48,56 @@ package final class FlatCode {
         guard Set(flat.initialStates) == Set(system.initialStates), let joined = system.running(flat) else {
           return refusing(system, "the rewritten model has other initial states, actions or properties")
         }
-        return joined
+        return fallsBack ? fallingBack(from: joined, to: system) : joined
       }
     }
+  }
+
+  private func fallingBack(from flat: TransitionSystem, to reference: TransitionSystem) -> TransitionSystem {
+    func decided<Result>(by flat: @escaping () -> Result, or reference: () -> Result) -> Result {
+      var result: Result?
+      let isEvaluating = ce_is_evaluating()
+      do { try catchingTraps(wantsFrames: false) { result = flat() } } catch {
+        // The error has left the evaluation.
+        if isEvaluating { ce_enter() }
+        guard [.undecidedIndex, .fullArena].contains(error.signal?.kind) else { return flat() }
+        fallbackCount.add(1, ordering: .relaxed)
+      }
+      return result ?? reference()
+    }
+    func atom(_ flat: TemporalProperty.Atom, _ reference: TemporalProperty.Atom) -> TemporalProperty.Atom {
+      switch (flat, reference) {
+      case (.state(let flat), .state(let reference)): .state(predicate(flat, reference))
+      case (.step(let flat), .step(let reference)): .step(binary(flat, reference))
+      default: reference
+      }
+    }
+    func predicate<Result>(_ flat: @escaping (UnsafeRawPointer) -> Result, _ reference: @escaping (UnsafeRawPointer) -> Result)
+      -> (UnsafeRawPointer) -> Result
+    {
+      { state in decided(by: { flat(state) }, or: { reference(state) }) }
+    }
+    func binary<Other>(
+      _ flat: @escaping (UnsafeRawPointer, Other) -> Bool, _ reference: @escaping (UnsafeRawPointer, Other) -> Bool
+    ) -> (UnsafeRawPointer, Other) -> Bool {
+      { state, other in decided(by: { flat(state, other) }, or: { reference(state, other) }) }
+    }
+
+    var system = flat
+    system.isWithinConstraint = predicate(flat.isWithinConstraint, reference.isWithinConstraint)
+    system.mayStop = predicate(flat.mayStop, reference.mayStop)
+    for (index, action) in reference.actions.enumerated() {
+      let own = flat.actions[index]
+      system.actions[index].expand = { state, buffer, first, limit in
+        decided(by: { own.expand(state, buffer, first, limit) }, or: { action.expand(state, buffer, first, limit) })
+      }
+      system.actions[index].instanceCount = predicate(own.instanceCount, action.instanceCount)
+    }
+    for (index, property) in reference.properties.enumerated() {
+      let atoms = zip(flat.properties[index].predicate.atoms, property.predicate.atoms).map(atom)
+      system.properties[index].predicate = property.predicate.replacingAtoms(by: atoms)
+    }
+    return system
   }
 
   private func refusing(_ system: TransitionSystem, _ reason: String) -> TransitionSystem {
@@ -91,5 +151,20 @@ extension Layout {
     }
     return outline(self) == outline(other) && pooledFields.map(\.type.form) == other.pooledFields.map(\.type.form)
       && parts(self) == parts(other)
+  }
+}
+
+extension PropertyTable.Predicate {
+  fileprivate func replacingAtoms(by atoms: [TemporalProperty.Atom]) -> Self {
+    switch (self, atoms.first) {
+    case (.always, .state(let holds)): return .always(holds)
+    case (.sometimes, .state(let holds)): return .sometimes(holds)
+    case (.possible, .state(let holds)): return .possible(holds)
+    case (.step, .step(let holds)): return .step(holds)
+    case (.temporal(var temporal), _):
+      temporal.atoms = atoms
+      return .temporal(temporal)
+    default: return self
+    }
   }
 }

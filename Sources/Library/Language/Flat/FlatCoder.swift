@@ -4,7 +4,7 @@ import DistCheckSystem
 
 /// A look-alike of `Array`, `Set` or `Dictionary` from the module `DistCheckFlat`. Its only field is a handle, which
 /// `flat.h` describes.
-package protocol FlatStorage {
+package protocol FlatStorage: FlatCollection {
   static var form: PooledType.Form { get }
   static var elementType: Any.Type { get }
   /// The size of a set's element or a dictionary's key, if values below `CE_SMALL_LIMIT` stand for bits.
@@ -97,7 +97,7 @@ struct FlatCodec {
   ) -> UInt64 {
     let count = contents.pointee.count
     let stride = element.stride
-    let elements = UnsafeRawPointer(contents.pointee.elements.unsafelyUnwrapped)
+    let elements = UnsafeRawPointer(ce_visible_elements(UnsafeMutablePointer(mutating: contents)).unsafelyUnwrapped)
     guard ce_is_worth_listing(count, stride) else {
       return element.number(ofElements: elements, count: count, isSorted: isSorted, cache, mayBeDraft: mayBeDraft)
     }
@@ -181,7 +181,7 @@ struct FlatCodec {
 
     let contents = ce_flat(
       elements: memory + start, count: count, keys: keys ?? 0, origin: memory.assumingMemoryBound(to: ce_flat.self),
-      index: nil, spare: 0, searches: 0, lifetime: UInt8(isConstant ? CE_FOR_EVER : CE_WHILE_CACHED))
+      index: nil, spare: 0, searches: 0, lifetime: UInt8(isConstant ? CE_FOR_EVER : CE_WHILE_CACHED), flags: 0)
     let decoded = memory.initializeMemory(
       as: Decoded.self, to: Decoded(contents: contents, number: content.number, hasPlaces: entries != nil))
 

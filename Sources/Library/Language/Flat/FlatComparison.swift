@@ -87,8 +87,10 @@ package final class FlatComparison {
   private func run(_ scope: HiddenInputs.Scope, _ steps: StepSample?) throws(Difference) {
     switch scope {
     case .traces(let traces): for trace in traces { try compare(along: trace) }
-    case .failure(let trace?): try compare(along: trace)
-    case .failure, .reachable, .visited, .logged, .nothing: break
+    case .failure(let trace?):
+      try compare(along: trace)
+      if let (state, _) = trace.lastReachedState(in: flat.system) { try compareAll(in: state) }
+    case .failure, .reachable, .searched, .visited, .logged, .nothing: break
     }
     for state in reference.system.initialStates.prefix(4) { try compareAll(in: state) }
     guard let contents = steps?.contents else { return }

@@ -55,7 +55,13 @@ final class BehaviourDigest {
     let isWithin = unlessFailing { [self] in evaluating { system.isWithinConstraint(state) } }
     var behaviour = Behaviour(isWithinConstraint: isWithin == true)
     for part in parts.indices {
-      let isWanted = focus == .all || focus == parts[part].action.map(StateSample.Focus.action) ?? .predicates
+      let isWanted: Bool =
+        switch focus {
+        case .all: true
+        case .action(let action): parts[part].action == action
+        case .predicates: parts[part].action == nil
+        case .named(let names): names.contains(parts[part].name)
+        }
       let (hash, successors) = isWanted ? evaluate(part, in: state, given: behaviour) : (0, [])
       behaviour.hashes.append(hash)
       behaviour.successors += successors
@@ -72,15 +78,6 @@ final class BehaviourDigest {
     guard behaviour.isWithinConstraint else { return (0, []) }
     defer { ce_current_draws().pointee.weights = nil }
     return unlessFailing { [self] in steps(of: action, from: state) } ?? (Self.hashOfFailure, [])
-  }
-
-  /// Runs the effect of only one instance of an action, for the sake of what it does outside the state.
-  func takeFirstStep(of part: Int, from state: [UInt64]) {
-    guard let action = parts[part].action else { return }
-    ignoringTraps { [self] in
-      let ordinal = evaluating { system.actions[action].firstEnabled(in: state, from: 0, .max) }
-      if ordinal >= 0 { _ = scan.generate(Path.Choice(action: action, ordinal: ordinal), from: state) }
-    }
   }
 
   private func steps(of index: Int, from state: [UInt64]) -> (hash: UInt64, successors: [[UInt64]]) {

@@ -11,25 +11,12 @@ package enum FixedRandomNumbers {
 
   static var areOn: Bool { settings.pointee.isFixed }
 
-  /// Runs the body with the numbers of a sequence. The search uses sequence 0.
-  ///
-  /// - Parameter uuids: Changes only the UUIDs.
-  package static func fromStart<Result, Failure>(
-    ofSequence seed: UInt64 = 0, uuids: UInt64 = 0, _ body: () throws(Failure) -> Result
-  ) throws(Failure) -> Result {
+  /// Runs the body with the fixed sequence.
+  package static func fromStart<Result, Failure>(_ body: () throws(Failure) -> Result) throws(Failure) -> Result {
     let settings = settings
-    let outer = (isFixed: settings.pointee.isFixed, seed: settings.pointee.seed, position: settings.pointee.position)
-    let outerUUIDs = settings.pointee.uuidSeed
-    settings.pointee.isFixed = true
-    settings.pointee.uuidSeed = uuids
-    settings.pointee.seed = seed
-    settings.pointee.position = 0
-    defer {
-      settings.pointee.isFixed = outer.isFixed
-      settings.pointee.seed = outer.seed
-      settings.pointee.uuidSeed = outerUUIDs
-      settings.pointee.position = outer.position
-    }
+    let outer = settings.pointee
+    settings.pointee = ce_randomness(isFixed: true, position: 0)
+    defer { settings.pointee = outer }
     return try body()
   }
 
@@ -40,15 +27,6 @@ package enum FixedRandomNumbers {
     """
 
   static func restart() { settings.pointee.position = 0 }
-
-  /// Runs the body, and returns the stack trace of its first draw, if it has one.
-  static func firstDraw(onlyUUIDs: Bool, in body: () -> Void) -> ce_fault? {
-    settings.pointee.watchesOnlyUUIDs = onlyUUIDs
-    settings.pointee.isWatched = true
-    body()
-    defer { settings.pointee.isWatched = false }
-    return settings.pointee.isWatched ? nil : settings.pointee.draw
-  }
 
   // MARK: Adapting functions
 

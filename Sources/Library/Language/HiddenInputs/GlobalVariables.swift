@@ -12,11 +12,8 @@ package struct GlobalVariables {
   typealias Contents = [UInt8]
 
   private struct Variable {
-    let symbol: Substring
     let address: UnsafeMutableRawPointer
     let range: Range<Int>
-
-    var isToken: Bool { symbol.hasSuffix("_Wz") }
   }
 
   /// Nil until `record` has recorded the variables.
@@ -41,7 +38,7 @@ package struct GlobalVariables {
 
       let start = globals.first.count
       globals.first += UnsafeRawBufferPointer(start: address, count: size)
-      globals.variables.append(Variable(symbol: symbol, address: address, range: start..<start + size))
+      globals.variables.append(Variable(address: address, range: start..<start + size))
     }
     recorded = globals
   }
@@ -72,41 +69,4 @@ package struct GlobalVariables {
       }
     }
   }
-
-  /// The variables that were assigned to between two moments, without those that were initialised then.
-  func assigned(between before: Contents, and after: Contents) -> [Declaration] {
-    guard before != after else { return [] }
-    let changed = variables.filter { before[$0.range] != after[$0.range] }
-    let initialized = changed.filter(\.isToken).map { $0.symbol.dropLast("_Wz".count) }
-    return changed.filter { !$0.isToken && !initialized.contains(where: $0.symbol.hasPrefix) }.map {
-      Declaration(symbol: $0.symbol)
-    }
-  }
-
-  struct Declaration: Equatable {
-    /// The name, after that of the enclosing type if the variable is static.
-    let name: String
-    let location: SourceLocation?
-
-    fileprivate init(symbol: Substring) {
-      // The text looks like `static Module.Type.name : Swift.Int`. A private name looks like `(name in _1F2E)`.
-      let text = demangled(String(symbol)) ?? String(symbol)
-      let end = text.indices.first { text[$0...].hasPrefix(" : ") } ?? text.endIndex
-      let path = text[..<end].split(separator: ".").dropFirst()
-      let parts = path.map { $0.drop { $0 == "(" }.prefix { $0 != " " } }
-      let isStatic = symbol.hasSuffix("Z")
-
-      name = parts.isEmpty ? text : parts.suffix(isStatic ? 2 : 1).joined(separator: ".")
-      location = parts.last.flatMap { ProgramTraits.location(of: $0, in: isStatic ? parts.dropLast().last ?? "" : "") }
-    }
-  }
-}
-
-private func demangled(_ symbol: String) -> String? {
-  typealias Demangle = @convention(c) (UnsafePointer<CChar>, Int, Int, Int, UInt32) -> UnsafeMutablePointer<CChar>?
-  guard let function = loadedSymbol("swift_demangle"),
-    let text = unsafeBitCast(function, to: Demangle.self)(symbol, symbol.utf8.count, 0, 0, 0)
-  else { return nil }
-  defer { free(text) }
-  return String(cString: text)
 }

@@ -30,9 +30,14 @@ extension HiddenInputCheck {
     )
   }
 
-  func testOrder() throws(Difference) {
+  static let adviceOnSlowOrders: String = """
+    this code can see the iteration order of a Set or a Dictionary, so every state is tested in many orders; to save \
+    that time, iterate over `set.sorted()` or `dictionary.keys.sorted()`
+    """
+
+  func testOrder(_ run: (OrderCheck) throws(Difference) -> Void) throws(Difference) {
     let selection = system.hasFixedOrder ? ownTables : nil
-    do { try OrderCheck(self, selection).run() } catch { throw explained(error) }
+    do { try run(OrderCheck(self, selection)) } catch { throw explained(error) }
 
     if selection?.ownTemporary == false && ProgramTraits.hasOwnHashTables {
       noteGap(

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// Tests whether a model's behaviour depends on anything but its state. It runs after a search, on one thread, and
-/// compares copies of the model on a `StateSample`. Documentation/Engine/HiddenInputs.md describes the method.
+/// Tests whether a model's behaviour depends on an iteration order or a bit field. It runs after a search, on one thread,
+/// and compares copies of the model. Documentation/Engine/HiddenInputs.md describes the method.
 final class HiddenInputCheck {
   /// A part of the specification that behaved differently in two copies.
   struct Difference: Error {
@@ -28,17 +28,27 @@ final class HiddenInputCheck {
     """
 
   enum Test {
-    case ambient(AmbientInput)
+    /// Shows that a model which reads the clock depends on it, if the sample can. The model has no verdict either way.
+    case clock(HiddenInputUse)
     case bitFields
-    case sharedState
-    case iterationOrder
+    /// The constants and the initial states in other orders, and also the states of the sample if that is wanted.
+    case iterationOrder(inSample: Bool)
+    /// The code that can see an order, in every state of a system.
+    case allOrders(TransitionSystem, CodeFacts.Sight)
 
     var work: SideWork {
       switch self {
-      case .ambient(let input): input.work
+      case .clock: .clock
       case .bitFields: .bitFields
-      case .sharedState: .sharedState
       case .iterationOrder: .iterationOrder
+      case .allOrders: .allOrders
+      }
+    }
+
+    var needsSample: Bool {
+      switch self {
+      case .clock, .bitFields, .iterationOrder(inSample: true): true
+      case .iterationOrder, .allOrders: false
       }
     }
   }
@@ -50,10 +60,9 @@ final class HiddenInputCheck {
 
   let model: Model
   let system: TransitionSystem
-  private(set) var sample: StateSample = StateSample()
-  /// Nil once the sample has been taken.
-  private var collectSample: ((EvaluationLimit) -> StateSample)?
-  private let scope: HiddenInputs.Scope
+  var sample: StateSample = StateSample()
+  private let collectSample: (EvaluationLimit) -> StateSample
+  let scope: HiddenInputs.Scope
   private let budget: SideBudget
   private var currentLimit: EvaluationLimit?
   /// Nil if the copies share the global variables, as they must if the specification has started a thread. That thread
@@ -67,6 +76,11 @@ final class HiddenInputCheck {
   /// The only instances to test, of the actions that have many.
   private let taken: TakenInstances?
   private var found: HiddenInputs = HiddenInputs()
+  /// What the test of iteration orders has learned from the sample.
+  var hasSeenTables: Bool = false
+  var hasTestedAllOrders: Bool = false
+  /// Is called before a test that can take longer than the search.
+  var willTestAllStates: () -> Void = {}
 
   /// The limit of the test that is running.
   var limit: EvaluationLimit { currentLimit! }
@@ -90,31 +104,13 @@ final class HiddenInputCheck {
     self.declare = system.layout.holds(.opaque) ? nil : declare
   }
 
-  /// Evaluates every part in the states of the sample. A clock or a random number is tested only once an evaluation has
-  /// used it, so a check that comes before the run needs this.
-  func revealAmbientInputs() {
-    takeSample { limit in
-      let digest = BehaviourDigest(system)
-      for entry in sample.entries where !limit.isReached { _ = digest.behaviour(in: entry.state) }
-    }
-  }
-
-  private func takeSample(then body: (EvaluationLimit) -> Void = { _ in }) {
-    guard let collect = collectSample.take() else { return }
-    budget.run(.stateSample, fraction: 0.25) { limit in
-      sample = collect(limit)
-      body(limit)
-    }
-  }
-
   /// - Parameter tests: In this order, each test rules out a cause that would confuse the later ones.
   func run(_ tests: [Test]) -> HiddenInputs {
-    takeSample()
+    if tests.contains(where: \.needsSample) { budget.run(.stateSample, fraction: 0.25) { sample = collectSample($0) } }
 
-    let followers = scope.isReachable && ProgramTraits.hashSeedCount > 0 ? 1 : 0
     for (index, test) in tests.enumerated() where found.fault == nil {
       budget.run(
-        test.work, atMost: taken == nil ? nil : Self.timeAfterLog, fraction: 1 / Double(tests.count + followers - index)
+        test.work, atMost: taken == nil ? nil : Self.timeAfterLog, fraction: 1 / Double(tests.count - index)
       ) { limit in
         currentLimit = limit
         do throws(Difference) { try run(test) } catch {
@@ -129,11 +125,39 @@ final class HiddenInputCheck {
 
   private func run(_ test: Test) throws(Difference) {
     switch test {
-    case .ambient(let input): try AmbientInputCheck(input: input, check: self).run()
+    case .clock(let use): try testClock(use)
     case .bitFields: try BitFieldCheck(self).run()
-    case .sharedState: if runsInitializers { try SharedStateCheck(self).run() }
-    case .iterationOrder: try testOrder()
+    case .iterationOrder(let inSample): try testOrder { check throws(Difference) in try check.run(inSample: inSample) }
+    case .allOrders(let searched, let sight):
+      try testOrder { check throws(Difference) in try check.run(inAllStatesOf: searched, sight) }
+      if limit.isReached { found.warnings.append((sight.location ?? model.location, Self.adviceOnSlowOrders)) }
     }
+  }
+
+  private func testClock(_ use: HiddenInputUse) throws(Difference) {
+    let digest = BehaviourDigest(system)
+    for (index, entry) in sample.entries.prefix(1_024).enumerated() where !limit.isReached {
+      let now = digest.behaviour(in: entry.state).hashes
+      let later = FixedClock.muchLater { digest.behaviour(in: entry.state).hashes }
+      do { try compare(now, later, of: digest.parts, inState: index) } catch {
+        var difference = error
+        difference.reason = "its result depends on the real clock; keep the time in the state, and advance it in an action"
+        difference.frames = AmbientReads.all.first { $0.input == .clock }?.frames ?? use.frames
+        throw difference
+      }
+    }
+  }
+
+  /// Whether each counterexample is also an execution of a copy whose variables outside the state are new.
+  func repeatsInNewCopies(_ traces: [Trace]) -> Bool {
+    runsInitializers
+      && traces.allSatisfy { trace in
+        guard let copy = unverifiedCopy(), case let expected = trace.lastReachedState(in: system) else { return false }
+        return copy.run { digest in
+          guard let state = unlessFailing({ try? trace.path.states(in: digest.system).last }) else { return false }
+          return digest.system.canonical(state) == expected.map { system.canonical($0.state) }
+        }
+      }
   }
 
   private func fault(_ difference: Difference) -> CheckResult.Fault {
@@ -213,14 +237,14 @@ final class HiddenInputCheck {
   }
 
   private func noteUntestedParts() {
-    let isSuspect = ProgramTraits.hasHashTables || ProgramTraits.mayShareState
+    let isSuspect = ProgramTraits.hasHashTables
     if let field = system.layout.pooledTypes.first(where: { $0.type.form == .opaque })?.field, isSuspect {
       assume(
         "the field \(field) is compared by identity, so its contents, the initialisers of constants and all global "
-          + "variables were not tested for dependence on iteration order or on earlier steps",
+          + "variables were not tested for dependence on iteration order",
         at: ProgramTraits.location(ofField: field, in: system.layout))
-    } else if ProgramTraits.hasGlobals && !ProgramTraits.isAlone {
-      assume("global and static variables were not tested, because the specification starts threads")
+    } else if isSuspect && ProgramTraits.hasGlobals && !ProgramTraits.isAlone {
+      assume("global and static variables were not tested in other iteration orders, because the specification starts threads")
     }
   }
 }

@@ -25,6 +25,11 @@ package enum ImportedCode {
     return ProgramTraits.location(of: field[dot...].dropFirst(), in: type, among: declarations)
   }
 
+  /// Whether a frame of a stack trace is in a function of the modules.
+  static func contains(frame: UInt64) -> Bool {
+    !modules.isEmpty && functions.contains { ce_offset_in_image($0.start) <= frame && frame < ce_offset_in_image($0.end) }
+  }
+
   /// The sorted addresses of the modules' functions. There are none if the executable's symbols cannot be read.
   nonisolated(unsafe) static let functions: UnsafeBufferPointer<ce_code_range> = {
     guard let symbols = OwnExecutable.symbols()?.all.sorted(by: { $0.address < $1.address })

@@ -2,46 +2,54 @@ import CDistCheckEngine
 import DistCheckKernel
 import DistCheckSystem
 
-// Chooses the tests for hidden inputs that a model needs.
+// Decides which hidden inputs leave a model's result open, and chooses the tests that the model needs.
 extension Model {
-  /// Looks for a dependence on iteration order, a random number, the clock, a variable outside the state or a bit field.
+  /// How a run has used flat code, which tests each of its evaluations in other iteration orders itself.
+  package enum FlatUse {
+    case none
+    /// Flat code has run every evaluation, and has agreed with the reference.
+    case throughout(TransitionSystem)
+    case differs
+  }
+
+  /// Looks for a dependence on a `HiddenInput`, an iteration order or a bit field.
   ///
   /// - Parameters:
   ///   - system: This model's system, without reductions.
   ///   - declare: Evaluates this model's declaration again. Without it, the initialisers of constants are not tested.
   ///   - earlierUUIDs: The value of `ce_count_fixed_uuids` before the run.
-  ///   - flat: The system with flat code, if it has agreed with this one.
-  ///   - isBeforeRun: Whether nothing has evaluated the system yet.
-  ///   - willTest: Called before the tests begin, if the model needs any.
+  ///   - willTest: Called before the tests begin, and again before a test that can take longer than the search.
   package func hiddenInputs(
     in system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample? = nil,
     within budget: SideBudget = SideBudget(), stepLimit: Int? = nil, declare: (() -> Model?)? = nil,
-    earlierUUIDs: UInt64 = 0, flat: TransitionSystem? = nil, isBeforeRun: Bool = false, willTest: () -> Void = {}
+    earlierUUIDs: UInt64 = 0, flat: FlatUse = .none, willTest: @escaping (_ isLong: Bool) -> Void = { _ in }
   ) -> HiddenInputs {
-    lazy var check = HiddenInputCheck(
+    let faster: TransitionSystem? = if case .throughout(let system) = flat { system } else { nil }
+    let check = HiddenInputCheck(
       self, system, scope, steps, budget, stepLimit: stepLimit ?? HiddenInputCheck.stepLimit, declare: declare,
-      flat: flat)
+      flat: faster)
+    check.willTestAllStates = { willTest(true) }
     func comparingCopies(_ body: () -> Void) {
       SystemThread.withLargeStack { ValueCache.current.whileComparingCopies(body) }
     }
-    if isBeforeRun && (ProgramTraits.mayReadClock || ProgramTraits.namesRandomNumbers) {
-      comparingCopies { check.revealAmbientInputs() }
-    }
 
     let repeatsUUIDs = system.fixedInputs.contains(.fixedRandomNumbers) && ce_count_fixed_uuids() > earlierUUIDs
-    let tests = tests(of: system, scope, steps)
-    var found = HiddenInputs()
-    if !tests.isEmpty {
-      willTest()
-      comparingCopies { found = check.run(tests) }
+    var uses = system.unacceptedInputs
+    // A counterexample is real for some time, some random numbers and some hash values. But a variable outside the state
+    // may have been changed by steps that are not part of it.
+    if case .traces(let traces) = scope, script == nil {
+      uses.removeAll { $0.input != .variable }
+      if !uses.isEmpty { comparingCopies { if check.repeatsInNewCopies(traces) { uses = [] } } }
     }
 
-    if repeatsUUIDs { found.warnings.append((location, FixedRandomNumbers.sameUUIDs)) }
-    for work in Self.unavailableTests { budget.note(.init(work, .unavailable)) }
-    if ProgramTraits.ownsProcess && ProgramTraits.mayReadClock && ce_has_started_thread() {
-      found.assumptions.append(
-        (location, "the model starts threads, so `DispatchTime` and their reads of the clock were not tested"))
+    var found = HiddenInputs()
+    if case let tests = tests(of: system, scope, uses, flat), !tests.isEmpty {
+      willTest(false)
+      comparingCopies { found = check.run(tests) }
     }
+    found.uses = uses
+
+    if repeatsUUIDs { found.warnings.append((location, FixedRandomNumbers.sameUUIDs)) }
     if ProgramTraits.ownsProcess && ce_has_read_starting_time() {
       found.assumptions.append(
         (location, "the file reads the clock to set up a model; the verdict assumes that any starting time would do"))
@@ -49,46 +57,37 @@ extension Model {
     return found
   }
 
-  /// The tests for which the source gives a reason, but which cannot run on this system.
-  private static var unavailableTests: [SideWork] {
-    var missing: [SideWork] = []
-    if ProgramTraits.namesClock && !FixedClock.isAvailable { missing.append(.clock) }
-    if ProgramTraits.namesRandomNumbers && !FixedRandomNumbers.areAvailable { missing.append(.randomNumbers) }
-    if ProgramTraits.hasGlobals && GlobalVariables.recorded == nil { missing.append(.globalVariables) }
-    return missing
-  }
-
-  private func tests(of system: TransitionSystem, _ scope: HiddenInputs.Scope, _ steps: StepSample?)
-    -> [HiddenInputCheck.Test]
-  {
+  private func tests(
+    of system: TransitionSystem, _ scope: HiddenInputs.Scope, _ uses: [HiddenInputUse], _ flat: FlatUse
+  ) -> [HiddenInputCheck.Test] {
     if case .nothing = scope { return [] }
+    if scope.isFailure { if case .differs = flat { return [.iterationOrder(inSample: true)] } else { return [] } }
+    // Copies of such a model cannot be compared, and its result is open anyway.
+    guard uses.isEmpty else { return uses.filter { $0.input == .clock }.prefix(1).map { .clock($0) } }
+
     let hasCStructs = system.layout.has { $0 == .paddedCStruct }
     let hasTables =
-      system.hasPooledValues || ProgramTraits.hasHashTables
+      system.hasPooledValues || ProgramTraits.hasHashTables || system.codeFacts?.orders?.location != nil
       || unlessFailing { !constantsWithHashTables.isEmpty } == true
+    let tests: [HiddenInputCheck.Test] = hasCStructs ? [.bitFields] : []
+    guard hasTables, !system.fixedInputs.contains(.fixedOrderEverywhere) else { return tests }
 
-    // In somebody else's process, the inputs may have been used by another model.
-    let isSuspect =
-      ProgramTraits.ownsProcess || hasTables || hasCStructs || scope.isFailure || steps?.hasReaders == true
-    let ambient = AmbientInput.allCases.filter {
-      isSuspect && $0.wasUsed && ($0 == .clock || !system.fixedInputs.contains(.fixedRandomNumbers))
-    }
-    var tests = ambient.map(HiddenInputCheck.Test.ambient)
-    if scope.isFailure { return tests }
-
-    if hasCStructs { tests.append(.bitFields) }
     // A counterexample among bounded states is real in some order. It is also repeatable if that order is fixed.
     if case .traces = scope, !system.hasPooledValues, !hasCStructs, script == nil, ce_hashes_deterministically() {
       return tests
     }
-    if ProgramTraits.mayShareState { tests.append(.sharedState) }
-    if hasTables && !system.fixedInputs.contains(.fixedOrderEverywhere) { tests.append(.iterationOrder) }
-    return tests
+    if case .throughout = flat, system.codeFacts?.hasOrdersInSetup == false {
+      return tests + [.iterationOrder(inSample: false)]
+    }
+    guard case .searched(let searched) = scope, let sight = system.codeFacts?.orders else {
+      return tests + [.iterationOrder(inSample: true)]
+    }
+    return tests + [.iterationOrder(inSample: true), .allOrders(searched, sight)]
   }
 
   /// Whether a run that is not a search should sample its steps for `hiddenInputs`.
   package func needsSample(of system: TransitionSystem) -> Bool {
-    system.hasPooledValues || ProgramTraits.hasHashTables || ProgramTraits.mayShareState || ProgramTraits.mayReadClock
+    system.hasPooledValues || ProgramTraits.hasHashTables
   }
 
   /// The test that the functions `check` and `simulate` run, which also says what only the command can test.
@@ -101,4 +100,40 @@ extension Model {
       return found
     }
   }
+}
+
+extension TransitionSystem {
+  /// The hidden inputs that the code can reach or has read, and that the model does not accept. One use stands for each
+  /// kind of input, and for each variable or function.
+  package var unacceptedInputs: [HiddenInputUse] {
+    guard let codeFacts else { return [] }
+    // Imported code may well have a read that this model never gets to. So what it does is watched, where that is possible.
+    let reachable = codeFacts.hiddenInputs.filter { !$0.isImported || !$0.input.canBeWatched }
+    var read = AmbientReads.all.filter { $0.isInImportedCode || !codeFacts.printedInputs.contains($0.input) }
+    if AmbientReads.hasReadOfAnotherProcess && !AmbientReads.hasOwnRead && codeFacts.printedInputs.isEmpty {
+      read.append(HiddenInputUse(.externalCall, name: "a clock or a random number generator in another rank"))
+    }
+
+    var uses: [HiddenInputUse] = []
+    for use in reachable + read where !accepts(use) {
+      if !uses.contains(where: { $0.input == use.input && (use.name == nil || $0.name == use.name) }) { uses.append(use) }
+    }
+    return uses
+  }
+
+  private func accepts(_ use: HiddenInputUse) -> Bool {
+    let fixesHashes =
+      fixedInputs.contains(.fixedOrderEverywhere) || use.isImported && fixedInputs.contains(.fixedOrderInImportedCode)
+    return fixedInputs.contains(use.input.acceptance) || use.input == .hashValue && fixesHashes
+  }
+}
+
+extension HiddenInput {
+  fileprivate var canBeWatched: Bool {
+    self == .clock ? FixedClock.isAvailable : self == .randomNumber && FixedRandomNumbers.areAvailable
+  }
+}
+
+extension HiddenInputUse {
+  fileprivate var isInImportedCode: Bool { frames.isEmpty || frames.contains(where: ImportedCode.contains) }
 }

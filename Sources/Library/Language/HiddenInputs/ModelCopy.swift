@@ -38,10 +38,6 @@ final class ModelCopy {
   }
 
   var hasTouchedGlobals: Bool { earlierContents != contents }
-
-  var assignedGlobals: [GlobalVariables.Declaration] {
-    globals?.assigned(between: earlierContents, and: contents) ?? []
-  }
 }
 
 extension Model {

@@ -7,11 +7,8 @@ import DistCheckKernel
 final class OrderCheck {
   private typealias Difference = HiddenInputCheck.Difference
 
-  /// The number of evaluations, successors and tables after which no further state is tested.
-  ///
-  /// Beside flat code, the test runs unoptimised, and the search is much shorter. A model that cannot be tested in all
-  /// its states anyway then gets less.
-  private var workLimit: Int { FlatCode.isLinked && !check.sample.isComplete ? 50_000 : 300_000 }
+  /// The number of evaluations, successors and tables after which no further state of a sample is tested.
+  private var workLimit: Int { 300_000 }
   /// The states of a log can have tables with thousands of elements, which every round has to rebuild.
   private enum Huge {
     static var count: Int { 256 }
@@ -38,6 +35,7 @@ final class OrderCheck {
   private var hasSeenLargeTable: Bool = false
   private var firstStateWithTables: [UInt64]?
   private var work: Int = 0
+  private var testedCount: Int = 0
   /// The elements of the huge tables that have been rebuilt.
   private var hugeWork: Int = 0
 
@@ -58,21 +56,51 @@ final class OrderCheck {
     }
   }
 
-  func run() throws(HiddenInputCheck.Difference) {
-    var testedCount = 0
+  func run(inSample: Bool) throws(HiddenInputCheck.Difference) {
     try coverConstants()
+    guard inSample else { return }
     for (index, entry) in check.sample.entries.enumerated() where work < workLimit && !check.limit.isReached {
       guard hugeWork < Huge.workLimit else { break }
       try test(state: index)
       if entry.isRare { work = min(work, workLimit / 2) }
       testedCount += 1
     }
+    check.hasSeenTables = hasSeenTables
+    check.hasTestedAllOrders = check.sample.isComplete && testedCount == check.sample.entries.count
+    noteGaps()
+  }
 
-    if hasSeenTables && !(check.sample.isComplete && testedCount == check.sample.entries.count) {
-      check.noteGap(
-        "only a sample of the states was tested for dependence on the iteration order of sets and dictionaries",
-        at: locationOfTables)
-    } else if hasSeenLargeTable {
+  func run(inAllStatesOf searched: TransitionSystem, _ sight: CodeFacts.Sight) throws(HiddenInputCheck.Difference) {
+    // If the code has not been read, only the sample tells whether there is anything to test.
+    guard !check.hasTestedAllOrders, check.hasSeenTables || searched.codeFacts?.isKnown == true else { return }
+    check.willTestAllStates()
+    try coverConstants()
+
+    let focus = focus(on: sight)
+    try ReachableStates(of: searched).forEach(until: check.limit) { state, path throws(Difference) in
+      let entry = StateSample.Entry(state: check.system.state(from: state), focus: focus) { [system = check.system] in
+        unlessFailing { try? Trace(path(), of: system) }
+      }
+      check.sample = StateSample(only: entry)
+      try test(state: 0)
+      testedCount += 1
+    }
+    noteGaps()
+  }
+
+  private func focus(on sight: CodeFacts.Sight) -> StateSample.Focus {
+    let system = check.system
+    // A property of steps needs the successors under all actions.
+    guard let (actions, properties) = system.parts(of: sight),
+      properties.allSatisfy({ [.always, .sometimes].contains(system.properties[$0].kind) })
+    else { return .all }
+
+    let parts: [SpecificationPart] = actions.map { .action($0) } + properties.map { .property($0) }
+    return .named((parts + [.constraint, .mayStop]).map { $0.name(in: system) })
+  }
+
+  private func noteGaps() {
+    if hasSeenLargeTable {
       check.noteGap(
         "sets and dictionaries with more than \(HashTable.smallCount) elements were tested in only a few iteration orders",
         at: locationOfTables)
@@ -136,7 +164,10 @@ final class OrderCheck {
   private func test(state index: Int) throws(Difference) {
     let entry = check.sample.entries[index]
     let state = entry.state
-    let ownMinRounds = reordering.controlsAllTables ? 1 : Unmeasured.rounds(inState: index, isRare: entry.isRare)
+    // Flat code has found a difference in the state of a failure, perhaps in an order that a few rounds do not reach.
+    let ownMinRounds =
+      check.scope.isFailure
+      ? Self.maxRounds : reordering.controlsAllTables ? 1 : Unmeasured.rounds(inState: testedCount, isRare: entry.isRare)
     var coverage = OrderCoverage()
     var expected: [UInt64] = []
     var initializesTables = false

@@ -8,24 +8,16 @@ package enum ProgramTraits {
   nonisolated(unsafe) package static var ownsProcess: Bool = false
   /// Whether, moreover, the specification has started no thread that could be running during a test.
   static var isAlone: Bool { ownsProcess && !ce_has_started_thread() }
-  /// Whether the source may read a clock.
-  nonisolated(unsafe) package static var mayReadClock: Bool = false
-  /// Whether a source, perhaps of an imported module, names a function that reads a clock, or one that draws random
-  /// numbers.
-  nonisolated(unsafe) package static var namesClock: Bool = false
-  nonisolated(unsafe) package static var namesRandomNumbers: Bool = false
+  /// The facts about the code of each specification.
+  nonisolated(unsafe) package static var codeFacts: [CodeFacts] = []
   /// Whether the source may create a `Set` or a `Dictionary`.
   nonisolated(unsafe) package static var hasHashTables: Bool = false
   /// The same without the imported modules. It is set only if there are any.
   nonisolated(unsafe) package static var hasOwnHashTables: Bool = false
   /// Whether the source defines `==`, but no `hash(into:)`.
   nonisolated(unsafe) package static var hasEqualityWithoutHash: Bool = false
-  /// Whether the source may have global or static variables that hold a hash table, or that can change.
+  /// Whether the source may have global or static variables.
   nonisolated(unsafe) package static var hasGlobals: Bool = false
-  /// Whether the source may change something outside the state: a global, an object or a captured variable.
-  nonisolated(unsafe) package static var mayShareState: Bool = false
-  /// The number of processes with other hash values that a model is compared in.
-  nonisolated(unsafe) package static var hashSeedCount: Int = 0
   /// The properties and the globals of the source, one per line: the enclosing type, the name, the line and the file,
   /// separated by tabs.
   nonisolated(unsafe) package static var declarations: String = ""

@@ -18,6 +18,7 @@ struct StateSample {
     case all
     case action(Int)
     case predicates
+    case named([String])
   }
 
   /// The number of firings that count as rare, for actions and again for instances.
@@ -29,7 +30,7 @@ struct StateSample {
   /// Whether the sample has all reachable states.
   private(set) var isComplete: Bool = false
 
-  init() {}
+  init(only entry: Entry? = nil) { entries = entry.map { [$0] } ?? [] }
 
   /// - Parameter stepLimit: The number of steps after which no further reachable state is added.
   init(
@@ -40,11 +41,8 @@ struct StateSample {
     case .nothing: break
     case .visited, .logged: add(steps, of: system, until: limit)
     case .traces(let traces): entries = traces.flatMap { Self.entries(along: $0, system) }
-    case .failure(let trace):
-      explore(system, stepLimit: stepLimit / 16, until: limit)
-      entries = (trace.map { Self.entries(along: $0, system) } ?? []) + entries
-      add(steps, of: system, until: limit)
-    case .reachable:
+    case .failure(let trace): entries = trace.flatMap { Self.lastEntry(of: $0, system) }.map { [$0] } ?? []
+    case .reachable, .searched:
       // The firings come first, in case the time runs out.
       add(steps, of: system, until: limit)
       let fired = entries
@@ -92,6 +90,13 @@ struct StateSample {
       Entry(state: $0.state, isRare: $0.isRare, focus: $0.focus, trace: known[$0.state] ?? $0.trace)
     }
     entries = traced.filter(\.isRare) + interleaved([entries, traced.filter { !$0.isRare }])
+  }
+
+  /// The state in which a run has failed. The last step of its trace may have no result.
+  private static func lastEntry(of trace: Trace, _ system: TransitionSystem) -> Entry? {
+    trace.lastReachedState(in: system).map { state, path in
+      Entry(state: state, isRare: true) { unlessFailing { try? Trace(path, of: system) } }
+    }
   }
 
   private static func entries(along trace: Trace, _ system: TransitionSystem) -> [Entry] {
@@ -153,4 +158,17 @@ func interleaved<Element>(_ lists: [[Element]]) -> [Element] {
     for list in lists where index < list.count { elements.append(list[index]) }
   }
   return elements
+}
+
+extension Trace {
+  /// The last state of a trace whose last step may fail, and the path to that state.
+  func lastReachedState(in system: TransitionSystem) -> (state: [UInt64], path: Path)? {
+    let shorter = Path(initial: path.initial, choices: Array(path.choices.dropLast()))
+    for path in [path, shorter] {
+      if let state = unlessFailing({ try? path.states(in: self.system ?? system).last }) {
+        return (system.state(from: state), path)
+      }
+    }
+    return nil
+  }
 }

@@ -119,15 +119,18 @@ final class MergeMonitor {
     return true
   }
 
-  /// Whether the state has enabled steps, but all of them need a late request or a fault that a skipped state may lack.
-  /// The search itself checks states that have no steps at all.
+  /// Whether the state has steps that change it, but all of them need a late request or a fault that a skipped state may
+  /// lack. The search itself checks the states that no step changes.
   private func hasOnlyOptionalSteps(_ state: UnsafeRawPointer) -> Bool {
     var hasSteps = false
     for move in moves {
       var ordinal = move.expand.firstEnabled(in: state, from: 0)
       while ordinal >= 0 {
-        guard move.isOptional.holds(state, ordinal.word) else { return false }
-        hasSteps = true
+        if move.isOptional.holds(state, ordinal.word) {
+          hasSteps = true
+        } else if system.packing.changes(state.assumingMemoryBound(to: UInt64.self), move.expand.expand, ordinal) {
+          return false
+        }
         ordinal = move.expand.firstEnabled(in: state, from: ordinal + 1)
       }
     }

@@ -20,6 +20,7 @@ extension InstanceLoop {
   ) -> ActionTable {
     let list = choiceLister(for: Elements.self)
     let isCollection = Elements.self is any Collection.Type && !(Elements.self is any Choosable.Type)
+    let isFlat = FlatOrders.isFlat(Elements.self)
     let lookup = ElementLookup()
     func choices(_ source: UnsafeRawPointer, _ owner: Int) -> [Elements.Element] {
       let all = elements(source.assumingMemoryBound(to: State.self), owner)
@@ -36,7 +37,7 @@ extension InstanceLoop {
       instanceCount: { source in count((0..<owners).map { choices(source, $0) }) },
       expand: { source, buffer, first, limit in
         if isCollection && first == 0 && limit == .max && buffer.pointee.room > 0 {
-          return exploreAll(source, buffer, owners: owners, elements, isEnabled, effect)
+          return exploreAll(source, buffer, owners: owners, isFlat: isFlat, elements, isEnabled, effect)
         }
         // One instance needs only its owner's collection. A few others are listed too, so that the first instance
         // reports their evaluation errors, as stored replay tokens expect.
@@ -58,7 +59,7 @@ extension InstanceLoop {
   /// Tries all instances. Ranking a collection costs more than its guards, so it is only done if one of them is true.
   @inlinable @inline(__always)
   static func exploreAll<Elements: Sequence>(
-    _ source: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, owners: Int,
+    _ source: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, owners: Int, isFlat: Bool,
     _ elements: (UnsafePointer<State>, _ owner: Int) -> Elements,
     _ isEnabled: (UnsafePointer<State>, _ owner: Int, Elements.Element) -> Bool,
     _ effect: (UnsafeMutablePointer<State>, UnsafePointer<State>, _ owner: Int, Elements.Element) -> Void
@@ -71,7 +72,8 @@ extension InstanceLoop {
       let all = elements(state, owner)
       let start = enabled.count
       var count = 0
-      for choice in all {
+      var iterator = FlatOrders.ignoringOrder(if: isFlat) { all.makeIterator() }
+      while let choice = iterator.next() {
         if isEnabled(state, owner, choice) {
           if enabled.isEmpty {
             ordinals.reserveCapacity(8)
@@ -85,7 +87,9 @@ extension InstanceLoop {
       guard enabled.count > start else { continue }
 
       _ = instances(owners, count)
-      if count > 1 { rankByContent(&ordinals, from: start, among: all, count: count) }
+      if count > 1 {
+        FlatOrders.ignoringOrder(if: isFlat) { rankByContent(&ordinals, from: start, among: all, count: count) }
+      }
       for index in start..<ordinals.count { ordinals[index] = ordinals[index] &* owners &+ owner }
     }
 

@@ -8,16 +8,17 @@ import DistCheckKernel
 /// ```
 /// Write one identity type per line. distcheck finds the identities from the types in the state. By listing a type, you
 /// claim that no action, property, constraint or initial state treats one identity differently from the others, for
-/// example by using its `index` or `next`. The search of a symmetric model tests this claim on states that it explores.
+/// example by using its `index` or `next`. The search of a symmetric model tests this claim.
 ///
-/// The test compares a state with permuted copies. Properties, the state constraint and `mayStop` must have the same
-/// values in both, and each action must lead to the same orbits. Every state is tested in the levels that begin with
-/// fewer than 10,000 stored states. After that, one state in 64 is tested against one random permutation, and from a
-/// million states on, one in 1,024. `--self-check` tests every state.
+/// Before the search, distcheck refuses initial states or a constant that a swap would change, and a finite type that
+/// cannot represent the result of a swap. Other code can tell identities apart only by their numbers, or by walking
+/// through them in order. distcheck finds such code, and compares its results in every state with those in permuted
+/// copies. Properties, the state constraint and `mayStop` must have the same values in both, and each action must lead
+/// to the same orbits.
 ///
-/// Before the search, distcheck refuses a constant that a swap would change, and a finite type that cannot represent
-/// the result of a swap. An asymmetry in a constant that is not of a finite type, such as an array, goes unnoticed
-/// until it affects a state.
+/// A kind is tested under all permutations if it has up to three identities, or up to five if the code uses their
+/// numbers. A larger kind is tested under its rotations and their mirror images, which put any three identities in all
+/// six orders.
 ///
 /// Code may favour one identity if every alternative leads to the same orbit. For example, an effect may pick the first
 /// of several idle workers, as long as nothing else in the state distinguishes them.

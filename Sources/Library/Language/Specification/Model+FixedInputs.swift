@@ -6,14 +6,13 @@ import DistCheckRuntime
 public typealias FixedInput = DistCheckKernel.FixedInput
 
 extension Model {
-  /// Accepts that the search tries only one sequence of random numbers, or only one iteration order, in code that you
-  /// cannot change.
+  /// Accepts that the code reads something outside the state, of which the search tries only one value: random numbers,
+  /// an iteration order, the clock, and so on.
   ///
   /// ```swift
   /// Model("three members", Membership()).accepting(.fixedRandomNumbers, .fixedOrderInImportedCode)
   /// ```
-  /// Each step then has the same result in every run, and on any number of threads. A counterexample is possible with
-  /// some numbers and some order, but the search can miss a bug that needs others. The verdict says so.
+  /// The search can then miss a bug that needs other numbers or another order. The verdict says so.
   public func accepting(_ inputs: FixedInput...) -> Model {
     with { $0.fixedInputs += inputs }
   }

@@ -269,6 +269,7 @@ public struct Model {
     }
     if faultBudget != .unlimited { system = system.withFaults(faultBudget) }
 
+    system.codeFacts = facts(about: system)
     system.findHiddenInputs = libraryTest(of: system)
     return system
   }

@@ -37,7 +37,8 @@ struct Combinations<Values> {
 func choiceLister<Elements: Sequence>(for _: Elements.Type) -> (Elements) -> [Elements.Element] {
   // A cast in each state would cost more than most steps.
   let isContainer = Elements.self is any Choosable.Type
-  return { isContainer ? choices(in: $0) : Array($0) }
+  let isFlat = FlatOrders.isFlat(Elements.self)
+  return { all in isContainer ? choices(in: all) : FlatOrders.ignoringOrder(if: isFlat) { Array(all) } }
 }
 
 extension InstanceLoop {

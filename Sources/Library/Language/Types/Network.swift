@@ -114,7 +114,10 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
     while let image = UnsafeRawPointer(bitPattern: ce_filter_network(CE_FILTER_NEXT, transport, isMatch ? 1 : 0)) {
       isMatch = predicate(Message.holdsHandles ? Images.loadPooled(image) : loadImage(image))
     }
-    return ce_filter_network(call, transport, network.pointee.elements.count)
+    let answer = ce_filter_network(call, transport, network.pointee.elements.count)
+    // In a whole network, the predicate may meet one of the shown messages before the first match, and fail on it.
+    if call == CE_FILTER_CONTAINS { _fixLifetime(network.pointee.elements.count(where: predicate)) }
+    return answer
   }
 
   @inlinable

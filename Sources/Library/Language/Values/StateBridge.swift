@@ -46,14 +46,14 @@ struct StateBridge {
   /// Adapts a function that affects the verdict to take encoded states, and tests on a sample that it is deterministic.
   @inline(__always)
   func judging<Result: Equatable>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
-    if isFlat { return flat.reading(function) }
+    if isFlat { return { [flat] in flat.judge($0, function) } }
     let test = RepetitionTest()
     return { [codec] image in Self.tested(by: test) { codec.withValue(of: image, $0, function) } }
   }
 
   /// The same without generic code, which would cost as much as a simple predicate.
   func judging(_ predicate: @escaping (UnsafeRawPointer) -> Bool) -> (UnsafeRawPointer) -> Bool {
-    if isFlat { return { [flat] in flat.evaluate($0, predicate) } }
+    if isFlat { return { [flat] in flat.judge($0, predicate) } }
     let test = RepetitionTest()
     return { [codec] image in Self.tested(by: test) { codec.withValue(of: image, $0, predicate) } }
   }
@@ -62,7 +62,7 @@ struct StateBridge {
   func judging<Result: Equatable>(step function: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Result)
     -> (UnsafeRawPointer, UnsafeRawPointer) -> Result
   {
-    if isFlat { return flat.reading(step: function) }
+    if isFlat { return flat.judging(step: function) }
     let test = RepetitionTest()
     return { [codec] before, after in
       Self.tested(by: test) { cache in
@@ -75,7 +75,7 @@ struct StateBridge {
   private func judging<Result: Equatable>(instance function: @escaping (UnsafeRawPointer, Int) -> Result)
     -> (UnsafeRawPointer, Int) -> Result
   {
-    if isFlat { return flat.reading(instance: function) }
+    if isFlat { return { [flat] image, ordinal in flat.judge(image) { function($0, ordinal) } } }
     let test = RepetitionTest()
     return { [codec] image, ordinal in
       Self.tested(by: test) { cache in codec.withValue(of: image, cache) { function($0, ordinal) } }
@@ -180,22 +180,17 @@ struct StateBridge {
 
     let packing = Packing(layout.withFreshCounters)
     let first = Set(states.map(packing.canonical))
-    RepetitionTest().run(after: true, .current) {
-      if Set(compute().map(packing.canonical)) == first { return true }
-      // There is no system yet on which the cause could be looked for afterwards.
-      AmbientInput.failIfOneChanges { compute().reduce(0) { $0 &+ BehaviourDigest.hash(of: packing.canonical($1)) } }
-      return false
-    }
+    RepetitionTest().run(after: true, .current) { Set(compute().map(packing.canonical)) == first }
   }
 
   func adapted(_ action: ActionTable, comparingBy comparison: SuccessorComparison) -> ActionTable {
     var adapted = action
     adapted.expand = comparison.ghosts.fillingBefore(
-      isFlat ? flat.adapted(action.expand) : tested(action.expand, comparison))
+      isFlat ? flat.expand(of: action, comparison) : tested(action.expand, comparison))
     adapted.instanceCount = reading(action.instanceCount)
     adapted.arguments = reading(instance: action.arguments)
     adapted.isFair = action.isFair.map { judging(instance: $0) }
-    adapted.isFaulty = action.isFaulty.map { reading(instance: $0) }
+    adapted.isFaulty = action.isFaulty.map { isFlat ? judging(instance: $0) : reading(instance: $0) }
     adapted.takesMessage = action.takesMessage.map { reading(instance: $0) }
     adapted.messageOffset = action.messageOffset.map { reading(instance: $0) }
     adapted.rate = action.rate.map { judging(instance: $0) }

@@ -252,7 +252,6 @@ public final class TextRecorder: Recorder {
   private func addRow(_ report: Report, _ context: RunEvent.Context) {
     var verdict = report.finding + report.inEnvironment + report.facts.fixedInputs.clause
     if !report.expectation.isMet { verdict += " (unexpected)" }
-    if report.hiddenDeadlock != nil { verdict += " (\(HiddenDeadlock.title))" }
     if let warning = report.facts.links.shortWarning { verdict += " (\(warning))" }
     if let row = sweep?.rows.count { sweep?.quantities[row] = report.quantities.filter { $0.verdict != .leftOut } }
     sweep?.rows.append(

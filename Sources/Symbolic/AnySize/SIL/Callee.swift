@@ -1,4 +1,5 @@
 import DistCheckFormulas
+import DistCheckSystem
 
 /// The function declaration that a SIL symbol refers to.
 struct Callee {

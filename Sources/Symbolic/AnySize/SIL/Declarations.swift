@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 /// The declarations at the start of a SIL file: the specification's types, with their stored properties and cases.
 struct Declarations {
   struct Declaration {

@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 /// How a function receives its parameters and returns its results.
 struct Convention {
   var generics: [String] = []
@@ -33,12 +35,12 @@ final class SILInstruction {
   let text: Substring
   let place: Place?
 
-  lazy var operands: [Int] = Self.numbers(after: "%", in: text.before(" : $"))
+  lazy var operands: [Int] = text.before(" : $").numbers(after: "%")
   lazy var convention: Result<Convention, any Error> = Result { try Convention(text.after(" : $")) }
   lazy var substitutions: [Substring] = text.before(" : $").group("<")?.inside.pieces() ?? []
   lazy var targets: [Int] =
     name == "br"
-    ? Self.numbers(after: "bb", in: text)
+    ? text.numbers(after: "bb")
     : text.pieces().compactMap { piece in
       piece.pieces(" ").last.flatMap { $0.hasPrefix("bb") ? Int($0.dropFirst(2).before("(")) : nil }
     }
@@ -46,7 +48,7 @@ final class SILInstruction {
   init(_ line: Substring) {
     let assignment = line.hasPrefix("%") || line.hasPrefix("(") ? line.cut(at: " = ") : nil
     let rest = assignment?.after ?? line
-    results = Self.numbers(after: "%", in: assignment?.before ?? "")
+    results = assignment?.before.numbers(after: "%") ?? []
     name = String(rest.before(" "))
     text = name == "string_literal" ? rest.after("\"") : rest.after(" ").before(", loc ").before(", scope ")
     place = rest.after(", loc ").after("\"").cut(at: "\":").flatMap { file, rest in
@@ -55,10 +57,6 @@ final class SILInstruction {
   }
 
   var callsNeverFunction: Bool { name == "apply" && (try? convention.get())?.resultType == "Never" }
-
-  static func numbers(after mark: String, in text: Substring) -> [Int] {
-    sequence(first: text) { $0.cut(at: mark)?.after }.dropFirst().compactMap { Int($0.prefix(while: \.isNumber)) }
-  }
 
   var string: String {
     var rest = text.unicodeScalars
@@ -91,7 +89,7 @@ final class SILFunction {
     for line in lines.dropFirst() {
       let text = line.drop { $0 == " " }
       if line.hasPrefix("bb\(blocks.count)") {
-        blocks.append(Block(parameters: SILInstruction.numbers(after: "%", in: line.before("//"))))
+        blocks.append(Block(parameters: line.before("//").numbers(after: "%")))
       } else if !text.hasPrefix("//") {
         guard !blocks.isEmpty else { throw Refusal.unknown(line) }
         blocks[blocks.count - 1].instructions.append(SILInstruction(isThunk ? text.before(", loc ") : text))

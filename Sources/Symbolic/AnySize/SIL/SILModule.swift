@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 /// The raw SIL of a specification: types and overloads are resolved, sizes are still generic, and nothing is inlined.
 final class SILModule {
   let declarations: Declarations

@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 /// A type with its aliases resolved, or an integer generic argument. A nested type lists the arguments of its enclosing
 /// types first.
 struct SwiftType: Hashable {

@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 /// One call of a function. Outside loops, each block runs only once, so registers never need to be merged.
 final class Frame {
   /// A jump that has not been followed yet. Its condition is relative to the block that was entered.
@@ -240,7 +242,7 @@ final class Frame {
       }
     case ("alloc_stack", 0), ("alloc_box", 0): return machine.allocate()
     case ("struct_element_addr", 1), ("tuple_element_addr", 1), ("init_enum_data_addr", 1),
-      ("unchecked_take_enum_data_addr", 1):
+      ("unchecked_take_enum_data_addr", 1), ("unchecked_inplace_enum_data_addr", 1):
       return part(field)
     case ("ref_tail_addr", 1): return part("0")
     case ("index_addr", 2):

@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 /// A call of a function that the specification does not define.
 struct LibraryCall {
   unowned let machine: Machine

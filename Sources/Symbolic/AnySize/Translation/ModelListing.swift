@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 /// Finds the constants that a model leaves at their defaults. The values alone cannot show this: with 3 nodes, a value
 /// of 2 may be a literal or the default `nodes / 2 + 1`.
 ///

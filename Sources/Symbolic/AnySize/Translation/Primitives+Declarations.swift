@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 // The translations of the functions that declare the initial states, actions, properties and assumptions.
 extension Primitives {
   mutating func addDeclarations() {

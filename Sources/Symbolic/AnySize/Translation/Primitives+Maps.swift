@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 // The translations of `Map` operations. `Callee` gives the functions of the library's `Table` the same names.
 extension Primitives {
   mutating func addMaps() {

@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 // The translations of the operations on `Int`, `Bounded` and `ID`.
 extension Primitives {
   private typealias Operation = @Sendable (Term, Term) throws -> Term

@@ -1,3 +1,5 @@
+import DistCheckSystem
+
 /// A transition that represents all instances of an action, or a group of initial states.
 struct Transition {
   /// Nil for initial states.

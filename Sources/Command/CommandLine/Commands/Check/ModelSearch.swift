@@ -52,12 +52,18 @@ struct ModelSearch: Sendable {
     report.facts.rewriting = report.facts.rewriting ?? compiled.runner.unusedRewriting
     let reason = Attempt.Reason(report.fault)
     if let fault = report.fault { report.fault = await compiled.explain(fault) }
+    func locate(_ frames: [UInt64]) async -> Report.Fault {
+      await compiled.runner.locate(Report.Fault(message: "", line: nil, frames: frames), in: compiled.program)
+    }
     if let obstacle = report.facts.networkSets?.obstacle, !obstacle.frames.isEmpty {
-      var read = Report.Fault.blank
-      read.frames = obstacle.frames
-      read = await compiled.runner.locate(read, in: compiled.program)
+      let read = await locate(obstacle.frames)
       report.facts.networkSets?.obstacle?.line = read.line ?? obstacle.line
       if read.line != nil { report.facts.networkSets?.obstacle?.file = read.file }
+    }
+    for (index, use) in report.facts.hiddenInputs.enumerated() where !use.frames.isEmpty {
+      let read = await locate(use.frames)
+      report.facts.hiddenInputs[index].line = read.line
+      report.facts.hiddenInputs[index].file = read.file ?? compiled.runner.file.path
     }
     report.allocations = await compiled.runner.locate(report.allocations, in: compiled.program)
     return Attempt.Outcome(report, unless: reason)

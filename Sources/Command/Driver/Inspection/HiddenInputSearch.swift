@@ -1,0 +1,119 @@
+import DistCheckKernel
+import DistCheckSystem
+
+/// Finds the places at which the clock, a random number, a hash value, a variable outside the state or a call of the system
+/// can affect what a specification does.
+struct HiddenInputSearch {
+  private typealias Source = (use: HiddenInputUse, instruction: CodeInstruction)
+
+  let reach: CodeReach
+  let influence: Influence
+
+  func add(to facts: inout CodeFacts) {
+    let inSteps = reach.steps.flatMap(sources)
+    for (use, instruction) in inSteps + sourcesOfVariables + sourcesInSetup {
+      let isKnown = facts.hiddenInputs.contains { ($0.input, $0.name, $0.isImported) == (use.input, use.name, use.isImported) }
+      if isKnown { continue }
+      if influence.canAffectResult(instruction) {
+        facts.hiddenInputs.append(use)
+      } else if !use.isImported && !facts.printedInputs.contains(use.input) {
+        facts.printedInputs.append(use.input)
+      }
+    }
+  }
+
+  private func source(_ input: HiddenInput, named name: String?, at instruction: CodeInstruction) -> Source {
+    var use = HiddenInputUse(input, name: name, at: instruction.location)
+    use.isImported = instruction.function.isImported
+    return (use, instruction)
+  }
+
+  private func sources(in function: CodeFunction) -> [Source] {
+    let calls = function.calls.compactMap { call -> Source? in
+      let callee = call.callee
+      guard let input = callee.input(signature: call.signature, trustsUnknown: reach.code.importsPackage) else { return nil }
+      // A lock inside imported code protects that code's own values as often as shared ones.
+      if input == .variable && !isMadeInSetup(callee.owner) { return nil }
+
+      let path = callee.owner.isEmpty ? "\(callee.member)" : "\(callee.owner).\(callee.member)"
+      return source(input, named: input == .externalCall ? path : input == .variable ? "a \(callee.owner)" : nil, at: call)
+    }
+    // The operations of an `Atomic` and key paths to `hashValue` are not calls.
+    let others = function.instructions.compactMap { instruction -> Source? in
+      if instruction.opcode == "keypath" && instruction.text.includes("9hashValue") {
+        return source(.hashValue, named: nil, at: instruction)
+      }
+      let isAtomic = instruction.opcode == "builtin" && ["\"atomic", "\"cmpxchg"].contains(where: instruction.text.begins)
+      return isAtomic ? source(.variable, named: "an Atomic", at: instruction) : nil
+    }
+    return calls + others
+  }
+
+  // MARK: Variables
+
+  private var sourcesOfVariables: [Source] {
+    let accesses = reach.steps.flatMap(\.accesses)
+    let changed = Set(accesses.filter(\.isChange).map(\.variable)).filter(outlastsSteps)
+    return accesses.filter { changed.contains($0.variable) }.map { variable, access, _ in
+      let name = variable.kind == .pointee ? "memory behind a pointer or a Mutex" : "the variable \(variable.name)"
+      return source(.variable, named: name, at: access)
+    }
+  }
+
+  /// Whether the variable exists before the search. Otherwise, each step makes its own.
+  private func outlastsSteps(_ variable: OutsideVariable) -> Bool {
+    switch variable.kind {
+    case .global: return true
+    case .captured(let line):
+      return reach.setup.contains { function in
+        function.text.includes("alloc_box")
+          && function.instructions.contains { $0.opcode == "alloc_box" && $0.location?.line == line }
+      }
+    case .property(let name):
+      // A value type that keeps its data in a class copies the object before it changes a shared one.
+      let isCopiedOnWrite = reach.steps.contains { $0.text.includes("= is_unique ") && $0.text.mentions(name) }
+      return !isCopiedOnWrite && isMadeInSetup(name)
+    case .pointee: return ["Mutex", "allocate", "malloc"].contains(where: isMadeInSetup)
+    }
+  }
+
+  /// The initial value of a task-local variable does not count, because each step binds an object of its own.
+  private func isMadeInSetup(_ type: Substring) -> Bool {
+    reach.setup.contains { function in
+      !function.text.includes("TaskLocal<") && !function.name.begins(with: "\(type).")
+        && (function.calleeNames.contains { $0.mentions(type) } || function.text.includes("$\(type)<"))
+    }
+  }
+
+  // MARK: Constants
+
+  /// Any starting time would do, and files or variables of the environment are the same throughout a run. But a constant
+  /// that is drawn at random makes the verdict a matter of luck, if a step or an initial state depends on it.
+  private var sourcesInSetup: [Source] {
+    let drawn = reach.setup.filter { !$0.isImported }.flatMap(sources).filter { use, call in
+      [.randomNumber, .hashValue].contains(use.input) || use.input == .externalCall && call.callee.member.includes("rand")
+    }
+    return drawn.flatMap { use, instruction -> [Source] in
+      guard let reads = reads(ofConstantWith: instruction) else { return [(use, instruction)] }
+      return reads.map { (use, $0) }
+    }
+  }
+
+  /// The reads of the property or the global variable whose default value has this call. Nil if it is in other code.
+  private func reads(ofConstantWith call: CodeInstruction) -> [CodeInstruction]? {
+    let readers = (reach.steps + reach.setup).filter { !$0.name.includes(".init(") }
+    if call.function.initializesGlobal {
+      let accessors = reach.all.filter { $0.references.contains(call.function) }
+      return readers.flatMap(\.calls).filter { $0.callee.targets.contains(where: accessors.contains) }
+    }
+
+    let prefix = "variable initialization expression of "
+    let declaration = reach.code.functions.first { function in
+      function.name.begins(with: prefix) && function.calls.contains { $0.location == call.location }
+    }
+    // The fields of a state matter even if no code reads them.
+    guard let property = declaration?.name.after(prefix), !reach.initial.contains(call.function) else { return nil }
+    let isRead = { (instruction: CodeInstruction) in instruction.text.after("#").before(" ").before(",") == property }
+    return readers.filter { $0.text.includes("#\(property)") }.flatMap(\.instructions).filter(isRead)
+  }
+}

@@ -1,0 +1,81 @@
+import DistCheckKernel
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckSystem
+import Foundation
+import Synchronization
+
+// Reads the compiled code of a file, to learn what its results can depend on. The facts are kept beside each program.
+extension SpecificationCompiler {
+  private static let withLocations: [String] = ["-Xllvm", "-sil-print-debuginfo"]
+
+  /// An unoptimised build writes its SIL on the way, which costs almost nothing.
+  func argumentsForSIL(of build: Build, in work: WorkFolder) -> [String] {
+    guard build.kind == .unoptimized || build.kind == .reference, knownFacts == nil else { return [] }
+    return ["-Xfrontend", "-sil-output-path", "-Xfrontend", Self.silFile(in: work).path] + Self.withLocations
+  }
+
+  private static func silFile(in work: WorkFolder) -> URL { work.scratch.appending(path: "program.sil") }
+
+  private var inputsOfFacts: [String] { file.sources.map(\.source) + [modules.digest] }
+  private var knownFacts: [CodeFacts]? { file.knownFacts.value(for: inputsOfFacts) }
+
+  /// The facts about the file's specifications, from the SIL that a build has left in its folder, or else from a run of
+  /// the compiler for this purpose.
+  func codeFacts(from work: WorkFolder? = nil) async throws -> [CodeFacts] {
+    if let knownFacts { return knownFacts }
+    var own = work.flatMap { try? Data(contentsOf: Self.silFile(in: $0)) }.map { String(decoding: $0, as: UTF8.self) }
+    if own == nil { own = try await unoptimizedSIL() }
+
+    var texts = [(name: "CheckedSpecification", sil: own ?? "")]
+    for (name, arguments) in modules.ownModules { texts.append((name, try await sil(ofModule: name, arguments))) }
+    guard let code = CompiledCode(texts, importsPackage: !modules.isEmpty) else { throw unreadable("") }
+
+    let facts = CodeFacts.all(in: code)
+    // Without facts, a specification would only be watched while it runs.
+    if let missing = file.specifications.first(where: { wanted in !facts.contains { $0.specification == wanted.name[...].unquoted } }) {
+      throw unreadable(": it has no specification \(missing.name)")
+    }
+    file.knownFacts.set(facts, for: inputsOfFacts)
+    return facts
+  }
+
+  private func unreadable(_ reason: String) -> CommandError {
+    CommandError(.inconclusive, "\(file.path): the compiled code cannot be read for hidden inputs\(reason)")
+  }
+
+  private func unoptimizedSIL() async throws -> String {
+    let work = try cache.workFolder()
+    let texts = file.sources.map(\.source)
+    let main = try work.write(main(Build(.unoptimized)) + dialect.declarations(for: texts), to: GeneratedSource.mainName)
+    let paths = try zip(file.sources, texts).map { try work.write($1, to: $0.name) }
+    let overlay = try overlayArguments(for: texts, at: paths, in: work)
+    let flags = Build(.unoptimized).flags(in: dialect, mayOptimize: false)
+    return try await emitSIL(flags + overlay + moduleArguments + [main] + paths, in: work)
+  }
+
+  private func sil(ofModule name: String, _ arguments: [String]) async throws -> String {
+    let inputs = [identity, "SIL of \(name)", modules.digest, modules.fingerprint].joined(separator: "\n--\n")
+    if let entry = cache.program(for: inputs), let data = try? Data(contentsOf: entry) {
+      return String(decoding: data, as: UTF8.self)
+    }
+    let sil = try await emitSIL(["-Onone", "-wmo", "-gline-tables-only"] + arguments, in: try cache.workFolder())
+    if !modules.areOutdated { try? store(sil, inputs: inputs) }
+    return sil
+  }
+
+  private func emitSIL(_ arguments: [String], in work: WorkFolder) async throws -> String {
+    let output = ["-emit-sil", "-suppress-warnings", "-o", Self.silFile(in: work).path] + Self.withLocations
+    let result = try await run(toolchain.compiler, arguments + output, in: work)
+    guard result.isSuccess else { throw unreadable(": \(result.errors.prefix { $0 != "\n" })") }
+    return String(decoding: try Data(contentsOf: Self.silFile(in: work)), as: UTF8.self)
+  }
+}
+
+/// The facts about the latest version of a file, which all its builds share.
+final class KnownFacts: Sendable {
+  private let latest: Mutex<(inputs: [String], facts: [CodeFacts])?> = Mutex(nil)
+
+  func value(for inputs: [String]) -> [CodeFacts]? { latest.withLock { $0?.inputs == inputs ? $0?.facts : nil } }
+  func set(_ facts: [CodeFacts], for inputs: [String]) { latest.withLock { $0 = (inputs, facts) } }
+}

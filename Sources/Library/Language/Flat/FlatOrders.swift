@@ -1,0 +1,50 @@
+import CDistCheckEngine
+import DistCheckKernel
+
+/// A flat collection or a view of one, whose iterator runs no code of the specification.
+package protocol FlatCollection {}
+
+/// Repeats the evaluations of flat code that have seen the order of a set or a dictionary, in other orders.
+@usableFromInline
+enum FlatOrders {
+  /// A larger collection gets this many rotations, evenly spread.
+  private static var mostRotations: Int { 32 }
+
+  @inlinable @inline(__always)
+  static var current: UnsafeMutablePointer<ce_order> { ce_current_order().unsafelyUnwrapped }
+
+  @inline(__always)
+  static func begin(round: Int) {
+    current.pointee = ce_order()
+    current.pointee.round = round
+  }
+
+  @inline(__always) static var hasSeenOrder: Bool { current.pointee.isSeen }
+
+  /// The rounds for the latest evaluation. The rotations and their mirror images put each element in each position, and
+  /// any three elements in all six orders.
+  static var rounds: [Int] {
+    let count = current.pointee.largest
+    let rotations = count <= 2 ? 1 : min(count, mostRotations)
+    let rounds = (1..<2 * rotations).map { $0 / 2 * count / rotations * 2 + $0 % 2 }
+    // Equal sets need not have the same order.
+    return rounds + (current.pointee.walks > 1 ? [-1] : [])
+  }
+
+  /// Ends the evaluation with an error unless each round gives the same result. The reference explains that error.
+  @inline(never)
+  static func confirm(_ isSame: (_ round: Int) -> Bool) {
+    if !rounds.allSatisfy(isSame) { evaluationFailure("its result depends on the iteration order of a Set or a Dictionary") }
+  }
+
+  @usableFromInline
+  static func isFlat(_ type: Any.Type) -> Bool { type is any FlatCollection.Type }
+
+  /// Runs code of the library that lists a collection, and whose result does not depend on the order.
+  @inlinable @inline(__always)
+  static func ignoringOrder<Result>(if isFlat: Bool, _ body: () -> Result) -> Result {
+    if isFlat { current.pointee.isQuiet = true }
+    defer { if isFlat { current.pointee.isQuiet = false } }
+    return body()
+  }
+}

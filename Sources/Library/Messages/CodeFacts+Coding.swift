@@ -1,0 +1,9 @@
+import DistCheckJSON
+import DistCheckKernel
+
+extension CodeFacts: ReflectedCodable {}
+extension CodeFacts.Sight: ReflectedCodable {}
+extension CodeFacts.IgnoredEquality: ReflectedCodable {}
+extension HiddenInputUse: ReflectedCodable {}
+extension HiddenInput: ReflectedCodable {}
+extension SourceLocation: ReflectedCodable {}
