@@ -35,6 +35,8 @@ public struct Model {
   package private(set) var mayStop = false
   /// The inputs of which the model checks only one value.
   package internal(set) var fixedInputs: [FixedInput] = []
+  /// Whether a proof may leave out the steps that end in an evaluation error.
+  package internal(set) var acceptsEvaluationErrors: Bool = false
   /// For a scenario, the steps and checks that run instead of a search.
   package internal(set) var script: Script?
   /// For a resized model, the original model that supplied the values of the constants. Empty for all other models.
