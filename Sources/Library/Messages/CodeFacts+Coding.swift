@@ -5,5 +5,5 @@ extension CodeFacts: ReflectedCodable {}
 extension CodeFacts.Sight: ReflectedCodable {}
 extension CodeFacts.IgnoredEquality: ReflectedCodable {}
 extension HiddenInputUse: ReflectedCodable {}
-extension HiddenInput: ReflectedCodable {}
+extension HiddenInput: Codable {}
 extension SourceLocation: ReflectedCodable {}

@@ -202,6 +202,7 @@ public struct Model {
     model.fairness = other.fairness
     model.mayStop = other.mayStop
     model.fixedInputs = other.fixedInputs
+    model.acceptsEvaluationErrors = other.acceptsEvaluationErrors
     model.faultBudget = other.faultBudget
     model.checked = other.checked
     // A scenario's checks are compiled for the state type of the original sizes, so they do not work with other sizes.
