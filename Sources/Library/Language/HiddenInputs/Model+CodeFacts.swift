@@ -1,4 +1,5 @@
 import DistCheckKernel
+import DistCheckSystem
 
 extension Model {
   /// The name of the specification's type, without its sizes.

@@ -52,7 +52,7 @@ enum ErasedRead {
     case .requestEffect: self = .request(kind: signal.first)
     case .serviceRead: self = .service(mark: signal.first)
     case .messagesRead: self = .messages(mark: signal.first)
-    case .networkRead, .tooManyAnswers, .objection, .slowProbe, .fullPool, .fullArena: return nil
+    case .networkRead, .tooManyAnswers, .objection, .slowProbe, .fullPool, .fullArena, .undecidedIndex: return nil
     }
   }
 }
