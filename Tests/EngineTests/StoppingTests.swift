@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckSearch
 
 /// Tests what a search learns about `mayStop`: whether the deadlock check could have failed, and
-/// whether a deadlock may be hidden.
+/// whether a state with enabled steps is a deadlock.
 @Suite(.timed) struct StoppingTests {
   private struct Token: Variables {
     enum Kind {}
@@ -57,9 +57,7 @@ import Testing
     ]
   }
 
-  private func hidesDeadlock(_ result: CheckResult) -> Bool {
-    result.hiddenDeadlock != nil
-  }
+  private func deadlocks(_ result: CheckResult) -> Bool { result.violated.map(\.kind) == [.deadlock] }
 
   @Test func aConditionThatIsAlwaysTrueChecksNothing() throws {
     for result in try results(counter(returnsEarly: false) { $0 >= 0 }) {
@@ -85,19 +83,39 @@ import Testing
     for result in try results(system) { #expect(result.holds, "\(result)") }
   }
 
-  @Test(arguments: [true, false]) func anEarlyReturnGetsARemarkUnlessTheSystemMayStop(mayStop: Bool) throws {
+  @Test(arguments: [true, false]) func anEarlyReturnIsADeadlockUnlessTheSystemMayStop(mayStop: Bool) throws {
     for result in try results(counter(returnsEarly: true) { mayStop && $0 == 300 }) {
-      #expect(result.holds)
-      #expect(hidesDeadlock(result) == !mayStop)
+      #expect(mayStop ? result.holds : deadlocks(result))
+      #expect(result.violated.first?.trace?.steps.count == (mayStop ? nil : 301))
+      #expect(result.remarks.contains { $0.text.hasPrefix("\"Count\" is enabled in the deadlock") } == !mayStop)
     }
   }
 
-  @Test func aStallBeforeTheCheckpointIsRemembered() throws {
-    let system = try Sketch(0, mayStop: { $0 == 300 }) {
-      Action<Int>("Count") { s in s += (0..<300).contains(s) ? 1 : 0 }
-      Action<Int>("Get stuck") { s in s = s == 5 ? -1 : s }
+  @Test func anErrorInMayStopCountsWhereNoStepChangesAnything() throws {
+    let system = try counter(returnsEarly: true) { state in
+      if state == 300 { specificationFailure("not here") }
+      return false
+    }
+    for result in try results(system) { #expect(result.fault?.place == "mayStop") }
+  }
+
+  @Test func aDeadlockThatAnOldCheckpointHasPassedIsReported() throws {
+    let system = try counter(returnsEarly: false) { $0 == 300 }
+    var result = Checker(system).check()
+    StoppingFacts(notes: ["stopping=1,7,0"]).add(to: &result, system)
+    #expect(deadlocks(result))
+  }
+
+  /// The view hides the last change, so the search stores a state that leads to the deadlock.
+  @Test func aDeadlockBehindAViewIsFound() throws {
+    let system = try Sketch(0, mayStop: { _ in false }) {
+      Action<Int>("Settle") { s in s = min(s + 1, 3) }
+    } properties: {
+      View("nothing") { (s: inout Int) in s = 0 }
     }.lowered()
-    for result in try results(system) { #expect(hidesDeadlock(result)) }
+    let result = Checker(system).check()
+    #expect(deadlocks(result))
+    #expect(result.violated.first?.trace?.steps.count == 4)
   }
 
   @Test func aStepOutOfTheConstraintIsAChange() throws {
@@ -105,7 +123,7 @@ import Testing
       Action<Int>("Count") { s in s += 1 }
       Action<Int>("Wait") { _ in }
     }.lowered()
-    #expect(!hidesDeadlock(Checker(system).check()))
+    #expect(Checker(system).check().holds)
   }
 
   @Test func aCrashIsNoWayToGoOn() throws {
@@ -114,9 +132,7 @@ import Testing
         Loop { Line("spin") { _, _ in } }
       }
     }.lowered()
-    let result = Checker(system).check()
-    #expect(result.holds)
-    #expect(hidesDeadlock(result))
+    #expect(deadlocks(Checker(system).check()))
   }
 
   /// In each of these systems, the search stores one state, whose only steps lead back to it.
@@ -136,7 +152,6 @@ import Testing
       let result = Checker(system).check()
       #expect(result.holds)
       #expect(result.distinctStates == 1)
-      #expect(!hidesDeadlock(result))
     }
   }
 }

@@ -6,7 +6,7 @@ import Testing
 
 @testable import DistCheckReporting
 
-/// Shards of releases up to 0.4.3 lack the keys `stoppedForGrowth`, `hiddenDeadlock` and `disabledStep`.
+/// Shards of releases up to 0.4.3 lack the keys `stoppedForGrowth` and `disabledStep`.
 @Suite(.timed) struct ReleasedShardTests {
   @Test func aSearchThatStoppedForGrowthSaysSo() {
     var report = Report()
@@ -17,16 +17,6 @@ import Testing
       Report.Remark(text: "the search has stopped early (set --max-states to go further), because log seems to grow")
     ]
     #expect(report.migrated.reasonForNoVerdict == "stopped because a collection keeps growing")
-  }
-
-  @Test func aHiddenDeadlockIsRecognised() {
-    var report = Report()
-    report.specificationRemarks = [
-      Report.Remark(line: 3, text: "Retry: timeout never happens"),
-      Report.Remark(line: 8, text: "possible hidden deadlock: the system can reach a state in which…"),
-    ]
-    #expect(report.hiddenDeadlock == nil)
-    #expect(report.migrated.hiddenDeadlock?.line == 8)
   }
 
   @Test func aPlanKeepsTheFeaturesThatNoLongerExist() throws {

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 #if os(Linux)
-  /// A step may read the real clock only if that cannot change its result.
+  /// A model whose steps read the real clock does not hold, unless it accepts that.
   @Suite(.timed, .needs(.linux)) struct ClockTests {
     private static let start = ContinuousClock.now
     private static let refusal = "its result depends on the real clock"
@@ -46,33 +46,19 @@ import Testing
       #expect(!fault.fault.frames.isEmpty)
     }
 
-    /// The step should have used a fake clock that starts at an epoch. At the real time, the entry is never fresh.
-    @Test(arguments: [Date(timeIntervalSince1970: 0), Date(timeIntervalSinceReferenceDate: 1_000)])
-    func aComparisonWithAFakeClockIsRefused(stored: Date) throws {
+    /// No test with a few other times would meet this one.
+    @Test func aNarrowWindowIsInconclusive() throws {
       let machine = Machine(Holder(field: false)) {
-        Action("read") { s in s.field = abs(Date().timeIntervalSince(stored)) < 2 }
+        Action("read") { s in s.field = abs(Date().timeIntervalSince1970 - 123_456) < 2 }
       }
-      #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)
+      let result = try check(machine)
+      #expect(result.verdict == .inconclusive)
+      #expect(result.facts.hiddenInputs.map(\.input) == [.clock])
     }
 
-    @Test(arguments: [(60, 7), (86_400 / 3_600, 3), (7, 5)])
-    func aTimeOfTheDayOrWeekIsRefused(period: Int, position: Int) throws {
-      let unit = period == 60 ? 1 : period == 7 ? 86_400 : 3_600
-      let machine = Machine(Holder(field: false)) {
-        Action("read") { s in s.field = Int(Date().timeIntervalSince1970) / unit % period == position }
-      }
-      #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)
-    }
-
-    @Test func aMonotonicClockIsNotSetBack() throws {
-      let launch = FixedClock.atStartingTime { unlessFailing { DispatchTime.now().uptimeNanoseconds }! }
-      let machine = Machine(Holder(field: false)) {
-        Action("log") { s in
-          _ = "\(DispatchTime.now().uptimeNanoseconds - launch)"
-          s.field.toggle()
-        }
-      }
-      #expect(try check(machine).verdict == .holds)
+    @Test func aGeneratorOfTheCLibraryIsInconclusive() throws {
+      let machine = Machine(Holder(field: false)) { Action("draw") { s in s.field = drand48() < 1e-12 } }
+      #expect(try check(machine).facts.hiddenInputs.map(\.input) == [.externalCall])
     }
 
     /// The starting time is in the past, so the kernel must not see a deadline that comes from it.
@@ -94,45 +80,21 @@ import Testing
         }
       }
       let result = try check(machine)
-      #expect(result.verdict == .holds)
-      #expect(!result.description.contains("did not finish"))
-    }
-
-    /// A clock moves backwards only in a process in which no model has read the starting time, or started a thread.
-    @Test func aWaitEndsWhenTheClockIsMovedToItsBeginning() async {
-      await #expect(processExitsWith: .success) {
-        alarm(300)
-        try ClockTests().aWaitInAStepIsNotProlonged()
-      }
-    }
-
-    @Test func aFrequentLogDoesNotHideALateGuard() throws {
-      let deadline = Date() + 3_600
-      let machine = Machine(Holder(field: 0)) {
-        Action("count", for: 0..<8) { s, _ in
-          s.field < 3_000
-        } then: { s, _ in
-          _ = Date()
-          s.field += 1
-        }
-        Action("expire") { s in
-          s.field == 2_900 && Date() > deadline
-        } then: { _ in
-        }
-      }
-      #expect(try check(machine).fault?.place == "action expire")
+      #expect(result.facts.hiddenInputs.map(\.input) == [.clock])
+      #expect(result.facts.unfinishedWork.allSatisfy { $0.reason == .inLibrary })
     }
 
     @Test func aStoredTimeIsRefused() throws {
       let machine = Machine(Holder(field: [Date]())) { Action("stamp") { s in s.field = [Date()] } }
-      #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)
+      let result = try check(machine)
+      #expect(result.verdict == .specificationError)
     }
 
-    @Test func theDurationOfAStepIsRefused() throws {
+    @Test func theDurationOfAStepIsInconclusive() throws {
       let machine = Machine(Holder(field: false)) {
         Action("measure") { s in s.field = ContinuousClock().measure {} > .seconds(600) }
       }
-      #expect(try check(machine).fault?.fault.message.hasPrefix(Self.refusal) == true)
+      #expect(try check(machine).verdict == .inconclusive)
     }
 
     /// No step of the search leads to these reads, and the test's own exploration ends long before them.
@@ -151,13 +113,12 @@ import Testing
       } claims: {
         Always("in time") { s in !isInProperty || s.field != 2_900 || Date() < deadline }
       }
-      let fault = try #require(try check(machine).fault)
-
-      #expect(fault.place == (isInProperty ? "property \"in time\"" : "action expire"))
-      #expect(fault.fault.message.hasPrefix(Self.refusal))
+      let result = try check(machine)
+      #expect(result.verdict == .inconclusive)
+      #expect(result.facts.hiddenInputs.map(\.input) == [.clock])
     }
 
-    @Test func aStepMayLogTheTimeAndSleep() throws {
+    @Test func aModelCanAcceptTheClock() throws {
       let machine = Machine(Holder(field: [Int]())) {
         Action("log") { s in
           s.field.isEmpty
@@ -166,10 +127,10 @@ import Testing
           s.field = ["\(Date())".isEmpty ? 0 : 1]
         }
       }
-      let result = try check(machine)
-
+      #expect(try check(machine).verdict == .inconclusive)
+      let result = try check(Model("", machine).accepting(.realClock))
       #expect(result.holds)
-      #expect(result.remarks.contains { $0.text.hasPrefix("action log reads the clock") })
+      #expect(result.facts.fixedInputs == [.realClock])
     }
 
     struct FakeClock: Specification {

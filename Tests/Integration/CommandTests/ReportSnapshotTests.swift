@@ -15,7 +15,6 @@ import Testing
     "counters": (SummaryTests.fixture, "", 0),
     "diagrams": (CounterexampleTests.fixture, diagrams, 0),
     "fields": (CounterexampleTests.fixture, "--model paid --model closed", 0),
-    "hidden-deadlock": (HiddenDeadlockTests.fixture, "", 0),
     "sweep": (.constants, "-D limit=2...3 -D size=1...2", 0),
     "ticks": (RoleTests.fixture, "--model careful --witness late", 0),
     "values": (.values, "", 12),

@@ -86,7 +86,6 @@ final class EventChannel: Sendable {
 
   /// Any thread may call this.
   func send(_ event: Event) {
-    if case .digest = request.task { return }
     eventCount.withLock { number in
       guard let count = number else { return write(Array("\((try? JSON(encoding: event)) ?? .null)\n".utf8)) }
       do { try Frame.write(event, number: count, key: request.key) { write($0) } } catch {
