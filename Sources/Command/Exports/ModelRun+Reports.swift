@@ -33,6 +33,12 @@ extension ModelRun {
     let shown = report.violatedProperty?.name
     exhibits = report.properties.compactMap { property -> Exhibit? in
       guard let trace = property.trace else { return nil }
+      if report.facts.beyondConstraint.contains(property.name) {
+        return Exhibit(
+          title: property.reasonBeyondConstraint, specification: report.specification, model: report.model,
+          trace: trace,
+          remarks: Report.Property.adviceBeyondConstraint)
+      }
       let isViolated = property.verdict == .violated
       var exhibit = Exhibit(
         title: isViolated ? Self.violation(property.kind, property.name) : "reaches \"\(property.name)\"",

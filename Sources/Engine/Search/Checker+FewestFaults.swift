@@ -25,6 +25,7 @@ extension Checker {
     var found: CheckResult?
     var front: [[Int]] = []
     var last: CheckResult?
+    var open: CheckResult?
     var isKindLimited = false
     var isTotalLimited = false
     var occurring = Set<Int>()
@@ -42,16 +43,19 @@ extension Checker {
         case .violated, .specificationError:
           front.append(counts)
           found = found ?? result
-        case .inconclusive:
+        case .inconclusive where result.facts.beyondConstraint.isEmpty || result.stopReason != nil:
           last = result
           isKindLimited = true
           isTotalLimited = true
           break search
-        case .holds:
+        case .holds, .inconclusive:
+          // More faults may still cause a violation within the state constraint.
+          if result.verdict == .inconclusive { open = open ?? result }
           // The verdict covers all searches, so it must mention the state constraint even if only one of them reached
           // it.
           result.statesOutsideConstraint = max(result.statesOutsideConstraint, last?.statesOutsideConstraint ?? 0)
           if let last {
+            result.facts.assumesConstraint = result.facts.assumesConstraint || last.facts.assumesConstraint
             result.facts.mayStopEverywhere = result.facts.mayStopEverywhere && last.facts.mayStopEverywhere
           }
           last = result
@@ -74,7 +78,7 @@ extension Checker {
       if next.isEmpty { break }
     }
 
-    guard var result = found ?? last else { return check() }
+    guard var result = found ?? open ?? last else { return check() }
     result.stopReason = last?.stopReason
     var covered = isKindLimited ? budget : .unlimited
     covered.limits = covered.limits.filter { kinds.contains($0.key) }

@@ -7,8 +7,8 @@ extension Checker {
   /// state (`AG EF` in computation tree logic; Clarke, Emerson 1981).
   ///
   /// The check runs after all states have been explored, regardless of the other verdicts, and builds its own state
-  /// graph. Nothing is known about states outside the state constraint, so the goal is assumed to be reachable from
-  /// them.
+  /// graph. Nothing is known about states outside the state constraint, so a property is inconclusive if a state
+  /// can reach the goal only through them. A model can assume instead that they reach it.
   func checkPossibilities(_ result: inout CheckResult) {
     let properties = system.properties.indices.filter { system.properties[$0].kind == .possible }
     // If the search was incomplete, these properties have already been marked as inconclusive.
@@ -50,8 +50,16 @@ extension Checker {
         return report(error, at: "property \"\(system.properties[index].name)\"", in: &result)
       }
 
+      let certain = system.checksLivenessWithinConstraint || graph.outside.isEmpty ? nil : graph.reaching(goals)
       for node in graph.outside { goals[node] = true }
-      guard let lost = graph.reaching(goals).firstIndex(of: false) else { continue }
+      guard let lost = graph.reaching(goals).firstIndex(of: false) else {
+        guard let certain, let exit = graph.exit(avoiding: certain) else { continue }
+        result.properties[index].verdict = .inconclusive
+        result.properties[index].trace = try? Trace(exit, of: system)
+        result.facts.beyondConstraint.append(system.properties[index].name)
+        if result.verdict == .holds { result.verdict = .inconclusive }
+        continue
+      }
       result.properties[index].verdict = .violated
       result.properties[index].trace = try? Trace(graph.path(to: lost), of: system)
       result.verdict = .violated
@@ -78,5 +86,16 @@ extension Checker {
       result.properties[index].verdict = .inconclusive
       result.properties[index].trace = nil
     }
+  }
+}
+
+extension StateGraph {
+  /// A shortest path whose last step leaves the state constraint, from a state that is not among the given ones.
+  fileprivate func exit(avoiding isAvoided: [Bool]) -> Path? {
+    for node in 0..<count where !isAvoided[node] {
+      guard let edge = edges(from: node).first(where: { outside.contains(Int($0.target)) }) else { continue }
+      return path(to: node).appending(edge.choice)
+    }
+    return nil
   }
 }

@@ -93,7 +93,9 @@ public struct Checker {
     }
     result.facts.isSymmetrySampled =
       plan.isOn(.symmetry) && plan.isOn(.anyMessages) && system.codeFacts?.identities != nil
-    if result.isComplete && !plan.isOn(.anyMessages) && system.codeFacts?.orders != nil { result.searched = systemWithAllSteps }
+    if result.isComplete && !plan.isOn(.anyMessages) && system.codeFacts?.orders != nil {
+      result.searched = systemWithAllSteps
+    }
     if options.tables.use == .always, !plan.isOn(.stepCache), let reason = plan.reason(against: .tables) {
       result.facts.tables = TableStatistics(obstacle: reason)
     }
@@ -106,7 +108,11 @@ public struct Checker {
         budget: limits.budget,
         isLimited: !limits.refusedKinds.isEmpty || result.isReduced || result.facts.hasReducedCalls)
     }
-    result.describeLinks(of: system)
+    // A search with any number of messages delivers them in every order.
+    result.facts.links = result.facts.coreCount == nil ? system.presentation.links : []
+    result.facts.assumesConstraint =
+      system.checksLivenessWithinConstraint && result.statesOutsideConstraint > 0
+      && result.properties.contains { [.temporal, .possible].contains($0.kind) && $0.verdict == .holds }
     return result
   }
 
@@ -131,7 +137,9 @@ public struct Checker {
 
     let hasHeld = result.verdict == .holds
     if !plan.isOn(.anyMessages) { checkPossibilities(&result) }
-    let isOpen = result.verdict == .holds ? leavesCheckpoint : hasHeld && result.verdict == .inconclusive
+    let isOpen =
+      result.verdict == .holds
+      ? leavesCheckpoint : hasHeld && result.verdict == .inconclusive && result.stopReason != nil
     if !isOpen { removeCheckpoint?() }
     // Dropping the closure releases the lock on the checkpoint folder.
     removeCheckpoint = nil

@@ -130,6 +130,7 @@ package struct OutcomeAnalysis {
         predicate: .temporal(TemporalProperty(formula: .eventually(.atom(0)), atoms: [.state(isDecided)])))
     ]
     changed.mayStop = { _ in true }
+    changed.checksLivenessWithinConstraint = true
     return check(changed).properties.first?.trace
   }
 }

@@ -32,6 +32,7 @@ public func check<S: ValueSpecification>(
 /// Checks a model of a specification, or runs a scenario. The model's expectation is ignored.
 public func check(_ model: Model, bounds: Bounds = Bounds()) throws(SpecificationError) -> CheckResult {
   let system = try model.lowered()
+  if model.script == nil && !model.hasAnyMessages { try system.requireFaultsOfTransports(within: model.faultBudget) }
   return AmbientReads.recording { check(model, as: system, bounds: bounds) }
 }
 
@@ -44,7 +45,7 @@ private func check(_ model: Model, as system: TransitionSystem, bounds: Bounds) 
 
   var checker = Checker(system, bounds: bounds)
   checker.options.anyMessages = model.hasAnyMessages
-  return checker.check().withOpenClaims
+  return checker.auditingNetworks(budget: model.faultBudget, checker.check).withOpenClaims
 }
 
 extension CheckResult {
@@ -76,6 +77,6 @@ extension Model {
   fileprivate var changesVerdict: Bool {
     script == nil
       && (mayStop || hasAnyMessages || faultBudget != .unlimited || !(fairness.isEmpty && checked.isEmpty)
-        || !fixedInputs.isEmpty)
+        || !fixedInputs.isEmpty || checksLivenessWithinConstraint)
   }
 }

@@ -21,12 +21,12 @@ public typealias SimulationStrategy = DistCheckKernel.SimulationStrategy
 public func simulate<S: ValueSpecification>(
   _ specification: S, _ options: SimulationOptions
 ) throws(SpecificationError) -> SimulationResult {
-  simulate(system: try specification.lowered(), options)
+  simulate(system: try specification.lowered().requiringFaultsOfTransports(), options)
 }
 
 /// Runs random walks through a model of a specification. The model's expectation is ignored.
 public func simulate(_ model: Model, _ options: SimulationOptions) throws(SpecificationError) -> SimulationResult {
-  let system = try model.lowered()
+  let system = try model.lowered().requiringFaultsOfTransports()
   return AmbientReads.recording { simulate(system: system, options) }
 }
 
@@ -46,4 +46,12 @@ func simulate(
     result.check(test, on: walked.sample, within: budget)
   }
   return result
+}
+
+extension TransitionSystem {
+  @usableFromInline
+  func requiringFaultsOfTransports() throws(SpecificationError) -> TransitionSystem {
+    try requireFaultsOfTransports(within: faultLimits?.budget ?? .unlimited)
+    return self
+  }
 }

@@ -6,7 +6,9 @@ struct InconclusiveHeadline {
   var text: String {
     if report.stopReason == .lossy { return nothingWrong }
 
-    if report.hasAnyMessages && report.stopReason == nil { return "inconclusive: \(reason)" }
+    if (report.hasAnyMessages || report.shownBeyondConstraint != nil) && report.stopReason == nil {
+      return "inconclusive: \(reason)"
+    }
 
     let failure = report.diskFailure.map { " (\($0))" } ?? ""
     let wasNothingExplored = report.stopReason == .constraint
@@ -14,7 +16,11 @@ struct InconclusiveHeadline {
   }
 
   var reason: String {
-    if report.stopReason == nil, let use = report.facts.hiddenInputs.first { return "the result can depend on \(use.text)" }
+    if report.stopReason == nil, let use = report.facts.hiddenInputs.first {
+      return "the result can depend on \(use.text)"
+    }
+
+    if report.stopReason == nil, let property = report.shownBeyondConstraint { return property.reasonBeyondConstraint }
 
     return switch (report.isComplete, report.stopReason) {
     case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }:

@@ -31,7 +31,9 @@ struct Remarks {
     }
 
     remarks += report.notesOnFixedInputs.map(style.dim) + report.facts.links.lines(style)
-    if report.scenario != nil { return remarks + (report.facts.hiddenInputs.map(\.note) + report.facts.unfinishedWork.notes).map(style.dim) }
+    if report.scenario != nil {
+      return remarks + (report.facts.hiddenInputs.map(\.note) + report.facts.unfinishedWork.notes).map(style.dim)
+    }
     if report.verdict == .holds && report.facts.isSymmetrySampled {
       note("symmetry was tested on only a sample of the states, which includes the first steps of every action")
     }
@@ -98,7 +100,7 @@ struct Remarks {
     guard report.statesOutsideConstraint > 0 else { return remarks }
     note("within the state constraint, which cut off \(counted(report.statesOutsideConstraint, "transition"))")
     let hidden = report.properties.filter { $0.verdict != .leftOut && $0.temporal?.isCut ?? false }
-    if report.verdict == .holds && !hidden.isEmpty {
+    if report.verdict == .holds && !hidden.isEmpty && report.facts.assumesConstraint {
       let names = hidden.count > 2 ? "\(hidden.count) temporal properties" : Self.list(hidden)
       warn("behaviours that leave the state constraint were not checked, and could violate \(names)")
     }
@@ -145,7 +147,8 @@ struct Remarks {
 
     for property in report.properties {
       guard let temporal = property.temporal else { continue }
-      if property.verdict == .leftOut { continue }
+      // The headline already explains this property.
+      if property.verdict == .leftOut || property.name == report.shownBeyondConstraint?.name { continue }
       if let obstacle = temporal.obstacle {
         guard report.verdict != .violated, report.verdict != .specificationError else { continue }
         add(property, { $0.temporal?.obstacle == obstacle }) { names, isOne in

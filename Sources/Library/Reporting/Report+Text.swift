@@ -31,7 +31,7 @@ extension Report {
 
   private var holds: String { hasAnyMessages ? "holds for any number of messages" : "holds" }
   private var assuming: String {
-    facts.fixedInputs.clause + (facts.view.map { ", if the view \"\($0)\" is right" } ?? "")
+    constraintClause + facts.fixedInputs.clause + (facts.view.map { ", if the view \"\($0)\" is right" } ?? "")
   }
 
   /// The assumptions of a verdict other than "holds", whose headline names them. They matter because other properties
@@ -204,9 +204,11 @@ extension CheckResult: CustomStringConvertible {
     let report = Report(
       self, specification: "", model: "check", allocations: [],
       expectation: .blank, abridgesTraces: true)
-    let notes = report.notesOnFixedInputs + facts.links.lines(.plain) + remarks.map(\.text)
+    let notes =
+      report.notesOnFixedInputs + facts.links.lines(.plain) + remarks.map(\.text)
       + facts.hiddenInputs.map(\.note) + facts.unfinishedWork.notes
-    let steps = report.counterexample.map { $0.text(.plain) + [$0.overtaking].compactMap { $0 } } ?? []
+    let exit = report.shownBeyondConstraint?.trace.map { $0.text(.plain) + Report.Property.adviceBeyondConstraint }
+    let steps = report.counterexample.map { $0.text(.plain) + [$0.overtaking].compactMap { $0 } } ?? exit ?? []
     return ([report.headline(.plain), report.counts()] + notes + steps).joined(separator: "\n")
   }
 }

@@ -20,11 +20,14 @@ package struct AddressOrder {
   struct Form {
     @usableFromInline let conditions: UnsafeMutableBufferPointer<MessageAddresses.Condition>
     @usableFromInline let words: UnsafeMutablePointer<Word>
+    /// The number of words of each address, if both are numbers of the same type. Otherwise -1.
+    @usableFromInline let numberWords: Int
   }
 
   /// The forms that have a receiver. All other messages have the key zero, as if they went to one mailbox.
   @usableFromInline let forms: UnsafeMutableBufferPointer<Form>
   @usableFromInline let wordCount: Int
+  @usableFromInline package let watch: SelfLinkWatch
 
   /// Returns nil if no message has a receiver.
   package init?(_ addresses: MessageAddresses) {
@@ -42,31 +45,36 @@ package struct AddressOrder {
 
     let wordCount = keys.reduce(0) { max($0, $1.count) }
     let forms = zip(addressed, keys).map { form, key in
-      Form(
+      let hasNumbers = key[0].bits >> 32 == key[0].bits & 0xFFFF_FFFF && form.receiver?.layout.namesOneNode == false
+      return Form(
         conditions: .init(start: .copying(form.conditions), count: form.conditions.count),
-        words: .copying(key + Array(repeating: Word(), count: wordCount - key.count)))
+        words: .copying(key + Array(repeating: Word(), count: wordCount - key.count)),
+        numberWords: hasNumbers ? (key.count - 1) / 2 : -1)
     }
     self.wordCount = wordCount
+    watch = .shared
     self.forms = .init(start: .copying(forms), count: forms.count)
   }
 
-  /// The key of a message, if a reply to it would have the same key. That is so if the message has no sender, or if its
-  /// sender equals its receiver.
-  func keyOfBothDirections(_ message: UnsafeRawPointer) -> [UInt64]? {
+  /// Whether a message has a sender and a receiver.
+  func hasBothAddresses(_ message: UnsafeRawPointer) -> Bool { word(0, of: message) >> 32 != 0 }
+
+  /// Whether `isToSameNumber` can be true.
+  @inlinable
+  package var hasNumbers: Bool { forms.contains { $0.numberWords >= 0 } }
+
+  /// Whether the sender and the receiver are the same number. They may still be client 0 and server 0.
+  @inlinable
+  package func isToSameNumber(_ message: UnsafeRawPointer) -> Bool {
     let types = word(0, of: message)
-    guard types != 0, types >> 32 == 0 || types >> 32 == types & 0xFFFF_FFFF,
-      let form = forms.first(where: { $0.words[0].bits == types })
-    else { return nil }
-
-    let key = (0..<wordCount).map { word($0, of: message) }
-    if types >> 32 == 0 { return key }
-    let length = (1..<wordCount).count { form.words[$0].width != 0 } / 2
-    return (0..<length).allSatisfy { key[1 + $0] == key[1 + length + $0] } ? key : nil
-  }
-
-  /// Whether `keyOfBothDirections` can give a key.
-  var mayJoinDirections: Bool {
-    forms.contains { [0, $0.words[0].bits & 0xFFFF_FFFF].contains($0.words[0].bits >> 32) }
+    for form in forms where form.numberWords >= 0 && form.words[0].bits == types {
+      var index = 1
+      while index <= form.numberWords, word(index, of: message) == word(index &+ form.numberWords, of: message) {
+        index &+= 1
+      }
+      return index > form.numberWords
+    }
+    return false
   }
 
   private static func words(of field: Layout.Field) -> [Word] {
@@ -118,6 +126,20 @@ package struct AddressOrder {
 }
 
 extension Layout {
+  /// Whether equal values mean the same node. That is so for identities, names and the cases of an enum, whereas each
+  /// kind of node may have its own numbers.
+  fileprivate var namesOneNode: Bool {
+    if identity != nil { return true }
+    switch (pooled?.form, kind) {
+    case (.text?, _), (.cases(_, isOptional: false)?, _): return true
+    case (_?, _): return false
+    case (nil, .enumeration(let enumeration)):
+      return enumeration.cases.allSatisfy { $0.name != "some" || $0.payload?.namesOneNode == true }
+    case (nil, .ordinal(let values)): return !values.contains { if case .integer = $0 { true } else { false } }
+    case (nil, _): return storedFields.contains { $0.layout.namesOneNode }
+    }
+  }
+
   /// A type name lacks the enclosing types, so this also compares what else tells two types apart.
   fileprivate func isSameType(as other: Layout) -> Bool {
     guard typeName == other.typeName, size == other.size, identity == other.identity, pooled == other.pooled else {

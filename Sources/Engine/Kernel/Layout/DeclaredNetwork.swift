@@ -5,6 +5,8 @@ package struct DeclaredNetwork {
 
   /// The name of the stored property that contains the network.
   package let name: String
+  /// The key path from the state without its backslash, or nil if the network is inside a collection or an enum.
+  let path: String?
   package let list: Layout.List
   /// The distance in bytes from the list of messages to the transport.
   let transport: Int
@@ -40,15 +42,19 @@ package struct DeclaredNetwork {
   }
 
   package static func all(in state: Layout) -> [DeclaredNetwork] {
-    all(in: state, name: nil, enclosing: []) { [$0] }
+    all(in: state, name: nil, path: [], enclosing: []) { [$0] }
   }
 
   /// - Parameter find: Returns the addresses of the values in a state that have this layout.
-  private static func all(in layout: Layout, name: String?, enclosing: [PooledType], _ find: @escaping Finder)
+  private static func all(
+    in layout: Layout, name: String?, path: [String]?, enclosing: [PooledType], _ find: @escaping Finder
+  )
     -> [DeclaredNetwork]
   {
-    func inside(_ part: Layout, named field: String? = nil, _ step: @escaping Finder) -> [DeclaredNetwork] {
-      all(in: part, name: name ?? field, enclosing: enclosing + [layout.pooled].compactMap { $0 }) {
+    func inside(_ part: Layout, named field: String? = nil, path: [String]? = nil, _ step: @escaping Finder)
+      -> [DeclaredNetwork]
+    {
+      all(in: part, name: name ?? field, path: path, enclosing: enclosing + [layout.pooled].compactMap { $0 }) {
         find($0).flatMap(step)
       }
     }
@@ -65,13 +71,18 @@ package struct DeclaredNetwork {
     switch layout.kind {
     case .integer, .ordinal, .subset, .packet: return []
     case .record(let fields):
-      return fields.flatMap { field in inside(field.layout, named: field.name) { [$0 + field.offset] } }
+      return fields.flatMap { field in
+        inside(field.layout, named: field.name, path: path.map { $0 + [field.name] }) { [$0 + field.offset] }
+      }
     case .hidden(let hidden, let shown):
       guard case .list(let list) = shown.layout.kind, list.links != nil else {
-        return inside(shown.layout) { [$0 + shown.offset] }
+        return inside(shown.layout, path: path) { [$0 + shown.offset] }
       }
       return [
-        DeclaredNetwork(name: name ?? "the state", list: list, transport: hidden.offset - shown.offset) {
+        DeclaredNetwork(
+          name: name ?? "the state", path: path?.joined(separator: "."), list: list,
+          transport: hidden.offset - shown.offset
+        ) {
           find($0).map { $0 + shown.offset }
         }
       ]

@@ -42,7 +42,8 @@ extension Layout {
     }
 
     // These bits must match the encoding of `Transport`.
-    private static var duplicating: UInt8 { 2 }
+    static var losing: UInt8 { 1 }
+    static var duplicating: UInt8 { 2 }
     private static var fifo: UInt8 { 8 }
     private static var unorderedAndLosing: UInt8 { 5 }
   }

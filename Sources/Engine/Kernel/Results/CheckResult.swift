@@ -31,7 +31,8 @@ public struct CheckResult {
     /// allow the step.
     public var image: Refinement.Image?
     /// A counterexample or, for a `sometimes` property whose witness was requested, a path to a state in which it is
-    /// true. The path is as short as possible, unless the search was depth-first or lossy.
+    /// true. For a property that is inconclusive because of the state constraint, a path that leaves it.
+    /// The path is as short as possible, unless the search was depth-first or lossy.
     public var trace: Trace?
   }
 

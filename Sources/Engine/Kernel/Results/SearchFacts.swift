@@ -37,6 +37,10 @@ package struct SearchFacts: Equatable, Sendable {
   package var ghosts: [GhostField] = []
   /// The `.fifo` networks whose links come from field names.
   package var links: [InferredLinks] = []
+  /// The properties that have no verdict, because a behaviour leaves the state constraint before it has satisfied them.
+  package var beyondConstraint: [String] = []
+  /// Whether the model accepts such behaviours, and some property holds although steps were cut off.
+  package var assumesConstraint: Bool = false
   package var lemmas: [String] = []
   /// The properties that the specification declares, and the model does not check.
   package var unselected: [String] = []

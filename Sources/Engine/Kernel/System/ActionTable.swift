@@ -38,6 +38,8 @@ public struct ActionTable {
   public var takesMessage: ((UnsafeRawPointer, Int) -> Bool)?
   /// The offset in the state of the `Network` from which the action receives.
   @usableFromInline package var networkOffset: Int?
+  /// The same for a step of a program or a service.
+  package var receiptOffset: Int?
   /// The offset of the `Network` whose messages are the values of the action's `each:` parameter.
   @usableFromInline package var choiceOffset: Int?
   /// The offset of a `Network`, if the action does nothing but lose one of its messages.

@@ -26,6 +26,9 @@ public struct TransitionSystem {
   package var results: [ActionResult] = []
   /// The state constraint. States outside it are checked, but are neither counted nor explored further.
   public var isWithinConstraint: (UnsafeRawPointer) -> Bool
+  /// Whether temporal and `possible` properties may hold although a behaviour leaves the state constraint too early.
+  package var checksLivenessWithinConstraint: Bool = false
+  package var networkAudit: NetworkAudit = NetworkAudit()
   /// Whether the system may stop in a state. If it may not, and no step changes the state, that is a deadlock.
   public var mayStop: (UnsafeRawPointer) -> Bool
   /// The kinds of identities that are interchangeable, in the order of their declaration.

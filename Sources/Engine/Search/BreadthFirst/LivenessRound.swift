@@ -102,7 +102,9 @@ final class LivenessRound<Store: NumberedStore> {
         Findings.FailedEvaluation(
           part: .property(property.index), at: .state(state, depth: depth(of: state), nil), fault: fault))
     }
-    if isFinal && !liveness.seeksLassosOnly { retractIfNoFairBehaviour() }
+    guard isFinal && !liveness.seeksLassosOnly else { return }
+    retractIfBehavioursLeave()
+    retractIfNoFairBehaviour()
   }
 
   private var flawInShortcuts: (Flaw, [UInt64])? {
@@ -205,13 +207,38 @@ final class LivenessRound<Store: NumberedStore> {
     return search.livenessPause(ownBytes, reports: worker == 0)
   }
 
+  /// Withdraws the verdict of each property to which a behaviour owes something when it leaves the state constraint.
+  private func retractIfBehavioursLeave() {
+    guard search.isExplored, search.counters.statesOutsideConstraint > 0, !search.system.checksLivenessWithinConstraint
+    else { return }
+    let expansion = NumberedExpansion(search.system, search.packing, search.store, excludesMany: excludesMany)
+    defer { liveness.current = nil }
+
+    for property in liveness.passingProperties {
+      liveness.current = property.index
+      var outcome: LivenessOutcome? = LivenessOutcome(obstacle: .memory)
+      if let exits = try? ExitSearch(property, expansion) {
+        outcome = LivenessOutcome(obstacle: .stopped)
+        ignoringTraps { [self] in
+          outcome = exits.run(from: initial) { bytes in
+            guard search.livenessPause(bytes, reports: true) else { return nil }
+            return search.byteCount + bytes > search.bounds.memory ? .memory : .stopped
+          }
+        }
+      }
+      if let outcome { liveness.outcomes[property.index] = outcome }
+    }
+  }
+
   /// Withdraws the temporal verdicts if every fair behaviour leaves the state constraint. In that case the properties
   /// hold only vacuously, and none of them was really checked.
   ///
   /// One search for a fair behaviour serves all properties. It stops at the first behaviour that it finds, so it visits
   /// every state only if there is none.
   private func retractIfNoFairBehaviour() {
-    guard search.counters.statesOutsideConstraint > 0, liveness.hasPassingProperty, !liveness.isViolated else { return }
+    guard search.counters.statesOutsideConstraint > 0, !liveness.passingProperties.isEmpty, !liveness.isViolated else {
+      return
+    }
     // To look for any fair behaviour, search for a violation of the property `false`.
     guard let automaton = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
     else {

@@ -25,6 +25,10 @@ extension Liveness {
       } else if outcome.obstacle != nil || !result.isComplete {
         result.properties[property.index].verdict = !isWanted && exclusion == nil ? .leftOut : .inconclusive
         temporal.obstacle = exclusion ?? outcome.obstacle?.rawValue
+        if let exit = outcome.exit {
+          result.facts.beyondConstraint.append(result.properties[property.index].name)
+          result.properties[property.index].trace = try? Trace(exit, of: system, control: control)
+        }
       }
       result.properties[property.index].temporal = temporal
     }

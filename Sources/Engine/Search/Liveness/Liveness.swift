@@ -80,7 +80,9 @@ final class Liveness {
     for property in properties { outcomes[property.index] = LivenessOutcome(obstacle: obstacle) }
   }
 
-  var hasPassingProperty: Bool { outcomes.values.contains { !$0.isViolated && $0.obstacle == nil } }
+  var passingProperties: [Property] {
+    properties.filter { outcomes[$0.index].map { !$0.isViolated && $0.obstacle == nil } ?? false }
+  }
 
   func retractVerdicts(because obstacle: LivenessOutcome.Obstacle) {
     for (index, outcome) in outcomes where !outcome.isViolated && outcome.obstacle == nil {
@@ -102,6 +104,7 @@ struct LivenessOutcome {
       check without symmetry
       """
     case stopped = "the search was stopped first"
+    case constraint = "a fair behaviour leaves the state constraint before it has satisfied the property"
     case noBehaviour = "every fair behaviour leaves the state constraint"
   }
 
@@ -110,6 +113,8 @@ struct LivenessOutcome {
   var isViolated = false
   var lasso: Lasso?
   var obstacle: Obstacle?
+  /// If the obstacle is the state constraint, a path that leaves it.
+  var exit: Path?
   var hasFailedReplay = false
   /// Nodes of the product that were visited, or ruled out without a visit.
   var productStates = 0
@@ -122,4 +127,11 @@ struct LivenessOutcome {
 
   /// Each assumption costs about as much to explain as the check itself.
   func isCheapToExplain(assumptions: Int) -> Bool { productStates * (assumptions + 1) <= 1 << 19 }
+}
+
+extension LivenessOutcome {
+  /// - Parameter path: Nil if the path could not be replayed.
+  init(leavingBy path: Path?) {
+    self.init(obstacle: .constraint, exit: path, hasFailedReplay: path == nil, isCut: true)
+  }
 }

@@ -24,7 +24,7 @@ extension Model {
     let accepted = fixedInputs.map { ".accepting(.\($0.rawValue))" }
     return (checked.isEmpty ? [] : [".checking(\(checked.map(\.debugDescription).joined(separator: ", ")))"])
       + (faultBudget == .unlimited ? [] : [".faults(\(budget))"]) + (mayStop ? [".mayStopAnywhere()"] : [])
-      + accepted
+      + accepted + (checksLivenessWithinConstraint ? [".livenessWithinConstraint()"] : [])
   }
 
   /// The name has no sizes. It can differ from the specification that lists the model.

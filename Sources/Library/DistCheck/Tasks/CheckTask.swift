@@ -48,6 +48,10 @@ struct CheckTask: ModelTask {
       return Checker.decline(world, because: "checks this model with any number of messages")
     }
 
+    // A checkpoint must still open, so a resumed search learns about a missing fault only from the audit at its end.
+    if request.resumeFolder == nil && !request.options.anyMessages && !request.allowsUnknownFaults {
+      try target.requireFaultsOfTransports(in: plain)
+    }
     let unreduced = request.usesSymmetry ? try symmetric() : plain
     try refuseConflicts(in: unreduced)
     let (system, shortfalls) = try reduced(unreduced)
@@ -66,7 +70,13 @@ struct CheckTask: ModelTask {
     let early = try markovFile.flatMap { file throws(Event.Failure) in
       try quantities.writeMarkovModelFirst(to: file, plan)
     }
-    var result = if let known = early?.result { known } else { try search(checker) }
+    // `fallacies` changes transports by itself, and reports which kinds of faults have occurred.
+    var result = try checker.auditingNetworks(
+      budget: request.allowsUnknownFaults ? .none : target.budget ?? model.faultBudget,
+      isWatched: world == nil && request.resumeFolder == nil && early?.result == nil
+    ) { () throws(Event.Failure) in
+      if let known = early?.result { known } else { try search(checker) }
+    }
     let test = target.hiddenInputs(in: plain) { [channel, result] in channel.showLastTests(after: result, areLong: $0) }
     result.check(test, within: .current)
     try target.requireFlatCodeToHold(after: result.fault)

@@ -13,6 +13,7 @@ struct OutcomesTask: ModelTask {
 
   func run() throws(Event.Failure) {
     let system = try target.system()
+    try target.requireFaultsOfTransports(in: system)
     let isStopped = channel.beginSearch(timeoutMilliseconds: timeoutMilliseconds)
     let notes = try target.refuseHiddenInputs(in: system, .reachable)
     let checker = Checker(system, bounds: Bounds(maxStates: maxStates))

@@ -1,4 +1,5 @@
 import DistCheckKernel
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
 import DistCheckSearch
@@ -9,6 +10,14 @@ struct ReplayTask: ModelTask {
   let text: String
 
   func run() throws(Event.Failure) {
+    do { try replay() } catch {
+      // The token may come from a release that stored slices without their indices.
+      guard SliceIndices.restartFromNowOn() else { throw error }
+      try replay()
+    }
+  }
+
+  private func replay() throws(Event.Failure) {
     // The `--from` starting point may belong to another model.
     if target.subject.start != nil, (try? target.system()) == nil {
       return channel.send(.replayed(Event.Replay(trace: nil)))

@@ -13,6 +13,7 @@ struct SimulateTask: ModelTask {
     self.target = target
     self.request = request
     system = try target.judgedSystem()
+    try target.requireFaultsOfTransports(in: system)
   }
 
   func run() throws(Event.Failure) {
@@ -72,9 +73,8 @@ struct SimulateTask: ModelTask {
       expectation: Report.Expectation(
         outcome: model.expectation.outcome.description, mismatches: expectation.mismatches(result)))
     report.fixedInputs = system.fixedInputs
-    let isStopped = result.fault != nil || result.stopReason == .interrupt
     if target.flatCode != nil { report.rewriting = .used }
-    report.links = system.inferredLinks(afterTaking: isStopped ? 0 : result.checkedStates, walks: true, walked.sample)
+    report.links = system.presentation.links
     if result.fault == nil {
       report.quantities = try estimates(timeout: timeout.map { $0 * 2 / 3 })
     }

@@ -117,6 +117,7 @@ struct Receipts {
     action.takesMessage = { state, k in
       !receipt(k, in: state).isDuplication && !state.load(fromByteOffset: transport, as: Transport.self).isGrowing
     }
+    action.receiptOffset = messages
     action.messageOffset = { receipt($1, in: $0).message - $0 }
   }
 }

@@ -213,6 +213,8 @@ extension TransitionSystem {
     }
     self.unlistedConstants = unlistedConstants(known)
     presentation.omissions = Omissions(of: programs).all
+    prepareNetworkAudit(
+      written: programs.actions.indices.filter { !programs.losses.contains($0) }.map { programs.actions[$0] })
     try examineLinks()
     recordSendingOrders {
       FixedRandomNumbers.restart()

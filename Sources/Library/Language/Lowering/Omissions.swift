@@ -68,17 +68,6 @@ struct Omissions {
     add(exposed, [.crash], unless: .loss, remedy: ".unordered.losing, and allow a loss in the fault budget") {
       "messages on \($0) that are lost in a crash"
     }
-
-    guard !programs.actions.contains(where: { $0.fault == .loss }) else { return }
-    let losing = programs.layout.networks.filter { network in
-      let transport = programs.initialStates[0].withUnsafeBytes {
-        $0.load(fromByteOffset: network.transport, as: Transport.self)
-      }
-      return transport.loses && !transport.isGrowing
-    }
-    add(losing.map { ($0.name, programs.actions[0].location) }, [.loss], remedy: "an Action with losing:") {
-      "lost messages on \($0)"
-    }
   }
 
   private mutating func addCalls() {

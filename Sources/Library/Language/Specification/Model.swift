@@ -33,6 +33,7 @@ public struct Model {
   private var hasStrengthenings = false
   /// Whether the system may stop in any state, which turns off the deadlock check.
   package private(set) var mayStop = false
+  package private(set) var checksLivenessWithinConstraint: Bool = false
   /// The inputs of which the model checks only one value.
   package internal(set) var fixedInputs: [FixedInput] = []
   /// Whether a proof may leave out the steps that end in an evaluation error.
@@ -190,6 +191,12 @@ public struct Model {
   /// Allows the system to stop in every state, so that no deadlock is reported.
   public func mayStopAnywhere() -> Model { with { $0.mayStop = true } }
 
+  /// Checks temporal properties and `AlwaysPossible` only for the behaviours that stay within the state constraint.
+  ///
+  /// Without this, such a property is inconclusive if a behaviour can leave the constraint before it has satisfied the
+  /// property. With it, the search misses every livelock in which a bounded value keeps growing. The verdict says so.
+  public func livenessWithinConstraint() -> Model { with { $0.checksLivenessWithinConstraint = true } }
+
   /// A copy of the model that keeps the `Inductive` properties, which support proofs and which a search ignores.
   package func withStrengthenings() -> Model { with { $0.hasStrengthenings = true } }
 
@@ -201,6 +208,7 @@ public struct Model {
     model.isOnlyProved = other.isOnlyProved
     model.fairness = other.fairness
     model.mayStop = other.mayStop
+    model.checksLivenessWithinConstraint = other.checksLivenessWithinConstraint
     model.fixedInputs = other.fixedInputs
     model.acceptsEvaluationErrors = other.acceptsEvaluationErrors
     model.faultBudget = other.faultBudget
@@ -266,6 +274,7 @@ public struct Model {
       system.properties.removeAll { !checked.contains($0.name) && !$0.isStrengthening }
     }
 
+    system.checksLivenessWithinConstraint = checksLivenessWithinConstraint
     if mayStop { system.mayStop = { _ in true } }
     for kind in faultBudget.limits.keys.sorted(by: { $0.name < $1.name }) where !system.faultKinds.contains(kind) {
       throw .noSuchFault(kind.name, others: system.faultKinds.map(\.name))

@@ -55,6 +55,17 @@ enum Addresses<Message: ValueMessage> {
   @inlinable @inline(never)
   static func register() { _ = order }
 
+  /// Tells the `SelfLinkWatch` about a message that is being sent.
+  @inlinable @inline(never)
+  static func watch(_ message: Message) {
+    guard let order, order.pointee.watch.isWaiting, order.pointee.hasNumbers else { return }
+    let isToItself =
+      _isPOD(Message.self) && !Message.holdsHandles
+      ? withMemory(of: message) { order.pointee.isToSameNumber($0) }
+      : withImage(of: message) { order.pointee.isToSameNumber($0) }
+    if isToItself { order.pointee.watch.note() }
+  }
+
   /// This is not inlined, because its size would stop whole effects from being inlined.
   @inlinable @inline(never)
   static func compare(_ left: Message, _ right: Message) -> Int {

@@ -39,7 +39,8 @@ extension ValueMessage {
 /// A `.fifo` network keeps the order of messages on each *link*, and messages on different links can overtake each
 /// other. By default, there is one link for each pair of `from` and `to`, which are fields of the message or labels in
 /// its cases. To choose the links yourself, declare `var link: Int { … }` in the message type. For example,
-/// `var link: Int { 0 }` puts all messages into one queue.
+/// `var link: Int { 0 }` puts all messages into one queue. You have to declare `link` if two different messages can be
+/// on a link that lacks `from` or `to`, or on which both are the same number.
 @frozen
 public struct Network<let capacity: Int, Message: ValueMessage> {
   @usableFromInline var elements: Elements<capacity, Message>
@@ -144,6 +145,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
     }
     var index: Int
     if markedTransport.isFIFO {
+      if message.link == Layout.Links.byAddress && Addresses<Message>.exist { Addresses<Message>.watch(message) }
       index = elements.count
       while index > 0, compareLinks(elements[index &- 1], message) > 0 { index &-= 1 }
     } else {

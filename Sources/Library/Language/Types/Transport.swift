@@ -28,7 +28,8 @@ public struct Transport: BitwiseCopyable, Equatable {
   @inlinable
   public static var fifo: Self { Self(raw: 8) }
 
-  /// This transport with message loss: any message that could be received can be lost instead.
+  /// This transport with message loss: any message that could be received can be lost instead. The
+  /// specification must declare `Action("Lose", losing: \.network)` for a ``Network`` that has this transport.
   @inlinable
   public var losing: Self { Self(raw: raw | 1) }
 

@@ -25,9 +25,11 @@ class CollectionCoder<Values: Collection>: ValueCoder {
     }
   }
 
+  override var hasOwnIndices: Bool { Values.SubSequence.self == Values.self }
+
   override var assumption: String? {
-    Values.SubSequence.self == Values.self
-      ? "is compared by its elements, and its indices restart at 0 after each step" : nil
+    hasOwnIndices && Values.Index.self != Int.self
+      ? "is compared by its elements, and its indices are valid only within one step" : nil
   }
 
   override final func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
@@ -40,6 +42,13 @@ class CollectionCoder<Values: Collection>: ValueCoder {
 
   func encode(_ value: UnsafeRawPointer, _ cache: ValueCache, mayBeDraft: Bool) -> UInt64 {
     let values = value.assumingMemoryBound(to: Values.self)
+    if hasOwnIndices, let start = values.pointee.startIndex as? Int, start != 0 {
+      let name = "\(type)".prefix { $0 != "<" }
+      let copy = name == "Data" ? "Data(slice)" : "\(name)(Array(slice))"
+      SliceIndices.refuse(
+        "the \(name) whose indices start at \(start)",
+        remedy: "store `\(copy)`, and keep the offset in a field of its own if you need it", cache)
+    }
     let count = values.pointee.count
     let stride = codecs[0].unsafelyUnwrapped.stride
 
@@ -198,12 +207,13 @@ final class TableCoder<Values: Collection>: CollectionCoder<Values> {
 final class TextCoder: ValueCoder {
   init(_ type: Any.Type) { super.init(type, .text) }
 
-  override var assumption: String? {
-    type == Substring.self ? "is compared by its characters, and loses its base string after each step" : nil
-  }
+  override var hasOwnIndices: Bool { type == Substring.self }
 
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
     if type == String.self { return PooledContent(text: value.load(as: String.self)).number }
+    if hasOwnIndices, case let part = value.load(as: Substring.self), part.utf8.count != part.base.utf8.count {
+      SliceIndices.refuse("a Substring that is part of a longer string", remedy: "store `String(part)[...]`", cache)
+    }
     let text = type == Character.self ? String(value.load(as: Character.self)) : String(value.load(as: Substring.self))
     // Pool entry 0 must decode to a valid value. A `Character` cannot be empty, so entry 0 represents NUL.
     return type == Character.self && text == "\0" ? 0 : PooledContent(text: text).number
@@ -258,9 +268,9 @@ final class ByteBufferCoder: ValueCoder {
 
   override func elementType(tag: UInt64) -> Any.Type? { UInt8.self }
 
-  override var assumption: String? {
-    "is compared by its readable bytes; all other bytes are discarded after each step"
-  }
+  override var hasOwnIndices: Bool { true }
+
+  override var assumption: String? { "is compared by its readable bytes, so its capacity can change after each step" }
 
   private func readableRange(of buffer: UnsafeRawPointer) -> Range<Int> {
     let reader = buffer.load(fromByteOffset: anatomy.readerIndex, as: UInt32.self)
@@ -269,6 +279,10 @@ final class ByteBufferCoder: ValueCoder {
   }
 
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+    if case let start = readableRange(of: value).lowerBound, start != 0 {
+      SliceIndices.refuse(
+        "a ByteBuffer whose reader index is \(start)", remedy: "call `discardReadBytes()` before the step ends", cache)
+    }
     let codec = cache.codec(of: anatomy.view)
     return withScratch(2 * codec.stride) { view in
       memset(view, 0, codec.size)

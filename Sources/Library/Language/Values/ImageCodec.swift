@@ -312,8 +312,11 @@ package struct ImageCodec {
 
   /// Two values have the same canonical image if and only if they have the same content.
   package func canonicalImage(of value: UnsafeRawPointer) -> [UInt8] {
-    withScratch(size) { image in
-      writeCanonicalImage(of: value, to: image, .current)
+    let cache = ValueCache.current
+    cache.isDescribing = true
+    defer { cache.isDescribing = false }
+    return withScratch(size) { image in
+      writeCanonicalImage(of: value, to: image, cache)
       return Array(UnsafeRawBufferPointer(start: image, count: size))
     }
   }

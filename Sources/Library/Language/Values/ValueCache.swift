@@ -28,6 +28,7 @@ struct ValueCache {
     var isComparingCopies: Bool = false
     var reordering: Unmanaged<Reordering>?
     var isCareful: Bool = false
+    var isDescribing: Bool = false
     var draws: UInt64 = 0
     var runningTest: Unmanaged<RepetitionTest>?
     var acceptsConstants: Bool = false
@@ -97,6 +98,12 @@ struct ValueCache {
   var reordering: Reordering? {
     get { storage.pointee.reordering?.takeUnretainedValue() }
     nonmutating set { storage.pointee.reordering = newValue.map(Unmanaged.passUnretained) }
+  }
+
+  /// Whether values are encoded only to be shown or compared, so that no step will see them again.
+  var isDescribing: Bool {
+    get { storage.pointee.isDescribing }
+    nonmutating set { storage.pointee.isDescribing = newValue }
   }
 
   /// Whether to encode every value, even if its bytes match a cached value.

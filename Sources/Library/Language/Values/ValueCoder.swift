@@ -72,6 +72,9 @@ class ValueCoder {
   /// The assumption that a verdict makes about such values. Reports print it after the field's name.
   var assumption: String? { nil }
 
+  /// Whether the type is a slice, whose indices do not follow from its elements.
+  var hasOwnIndices: Bool { false }
+
   final var mayHoldHashTables: Bool {
     if case let known = holdsHashTables.load(ordering: .relaxed), known >= 0 { return known == 1 }
     let holds =
@@ -86,7 +89,7 @@ class ValueCoder {
     let types: [PooledType] = [pooled] + pooled.tags.compactMap(pooled.element).flatMap { $0.pooledTypes.map(\.type) }
     let result = types.allSatisfy { type in
       switch type.form {
-      case .text, .sequence, .set, .dictionary, .cases: ValueCoder.of(type).assumption == nil
+      case .text, .sequence, .set, .dictionary, .cases: !ValueCoder.of(type).hasOwnIndices
       case .wrapper, .object, .existential, .opaque, .ignored: false
       }
     }

@@ -159,6 +159,12 @@ public final class TextRecorder: Recorder {
       show(trace, nil, of: report.specification, context)
     }
 
+    if let trace = report.shownBeyondConstraint?.trace {
+      write(lines(of: trace), indent: 6)
+      say(Report.Property.adviceBeyondConstraint, indent: 4)
+      write("    \(trace.replayLine(context.replayPrefix + trace.token))")
+    }
+
     guard let trace = report.counterexample else {
       if let fault = report.fault, fault.line != nil { show(fault, of: report.specification) }
       return
@@ -250,7 +256,7 @@ public final class TextRecorder: Recorder {
   // MARK: Sweeps
 
   private func addRow(_ report: Report, _ context: RunEvent.Context) {
-    var verdict = report.finding + report.inEnvironment + report.facts.fixedInputs.clause
+    var verdict = report.finding + report.inEnvironment + report.constraintClause + report.facts.fixedInputs.clause
     if !report.expectation.isMet { verdict += " (unexpected)" }
     if let warning = report.facts.links.shortWarning { verdict += " (\(warning))" }
     if let row = sweep?.rows.count { sweep?.quantities[row] = report.quantities.filter { $0.verdict != .leftOut } }

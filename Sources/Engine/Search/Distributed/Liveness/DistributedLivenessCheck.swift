@@ -83,6 +83,8 @@ struct DistributedLivenessCheck {
       liveness.outcomes[property.index] = outcome
       outcome.lasso = try violation.lasso(property.automaton, property.conditions)
       outcome.hasFailedReplay = outcome.lasso == nil
+    } else if isExplored, let exit = try exit(from: product, property) {
+      outcome = exit
     } else if isExplored {
       let triggers = property.automaton.property.trigger == nil ? [] : property.automaton.property.triggers
       let letters = graph.valuations.compactMap { $0.letters.dropFirst(product.property).first }
@@ -96,6 +98,27 @@ struct DistributedLivenessCheck {
     }
 
     liveness.outcomes[property.index] = outcome
+  }
+
+  /// The outcome of a property to which a behaviour still owes something when it leaves the state constraint, or nil.
+  private func exit(from product: ReversedProduct, _ property: Liveness.Property) throws(LivenessOutcome.Obstacle)
+    -> LivenessOutcome?
+  {
+    guard isConstrained, !system.checksLivenessWithinConstraint else { return nil }
+    let obligations = Obligations(property.automaton)
+    if let path = obligations.startOutside(in: system) { return LivenessOutcome(leavingBy: path) }
+
+    let exits = product.graph.valuations.map { $0.exits[product.property] ?? [] }
+    let paths = PathsToGoal(product)
+    let start = try paths.searchFromInitialStates(includesWaiting: true) {
+      exits[product.valuation(of: $0)].contains(product.automatonState(of: $0))
+    }
+    guard let start else { return nil }
+
+    let (strides, end) = paths.path(from: start)
+    let stem = product.lasso(from: start, strides, loop: strides.count, property.automaton, property.conditions)
+    let state = product.automatonState(of: ReversedProduct.place(of: end).node)
+    return LivenessOutcome(leavingBy: stem.flatMap { obligations.extending($0.path, in: state, of: system) })
   }
 
   /// Whether some step leaves the state constraint in the middle of a possible violation.

@@ -61,16 +61,7 @@ struct DistributedViolation {
       loop = []
     }
 
-    let graph = product.graph
-    let states = states(at: [start] + (strides + loop).map(\.target))
-    let steps = (strides + loop).enumerated().map { index, stride in
-      NumberedLasso.Step(
-        action: stride.choice.action, ordinal: stride.choice.ordinal, number: index + 1, letter: stride.letter)
-    }
-    return Lasso(
-      NumberedLasso(initial: 0, steps: steps, loop: strides.count), of: graph.system, automaton,
-      conditions
-    ) { states[$0] }
+    return product.lasso(from: start, strides + loop, loop: strides.count, automaton, conditions)
   }
 
   /// Builds a fair and accepting loop greedily. Walks to the nearest mark or fairness condition that the loop still
@@ -123,13 +114,32 @@ struct DistributedViolation {
       }
     }
   }
+}
+
+extension ReversedProduct {
+  /// The execution that takes these steps from a node. This is a collective operation.
+  ///
+  /// - Returns: Nil if the steps are not an execution of the specification.
+  func lasso(
+    from start: UInt64, _ strides: [PathsToGoal.Stride], loop: Int, _ automaton: ProductAutomaton,
+    _ conditions: FairnessConditions
+  ) -> Lasso? {
+    let states = states(at: [start] + strides.map(\.target))
+    let steps = strides.enumerated().map { index, stride in
+      NumberedLasso.Step(
+        action: stride.choice.action, ordinal: stride.choice.ordinal, number: index + 1, letter: stride.letter)
+    }
+    return Lasso(NumberedLasso(initial: 0, steps: steps, loop: loop), of: graph.system, automaton, conditions) {
+      states[$0]
+    }
+  }
 
   private func states(at addresses: [UInt64]) -> [[UInt64]] {
-    let world = product.graph.rounds.world
+    let world = graph.rounds.world
     let places = addresses.map(ReversedProduct.place)
     var writer = WordWriter()
     for place in places where place.rank == world.rank {
-      writer.put(product.graph.packedState(product.state(of: place.node)))
+      writer.put(graph.packedState(state(of: place.node)))
     }
     var readers = world.allGather(writer.words).map { WordReader($0) }
     return places.map { readers[$0.rank].words() }

@@ -50,8 +50,11 @@ final class PathsToGoal {
 
   /// Looks for a path from an initial state to a node.
   ///
+  /// - Parameter includesWaiting: Whether a node in which the automaton has not been entered can be a goal.
   /// - Returns: The address at which the path begins, or nil if there is no path.
-  func searchFromInitialStates(to isGoal: (Int) -> Bool) throws(LivenessOutcome.Obstacle) -> UInt64? {
+  func searchFromInitialStates(includesWaiting: Bool = false, to isGoal: (Int) -> Bool) throws(LivenessOutcome.Obstacle)
+    -> UInt64?
+  {
     let waiting = product.waiting
     func reach(_ node: Int, _ post: Post, target: UInt64 = 0, label: Int = 0) {
       guard posts[node] == .unreached else { return }
@@ -65,7 +68,9 @@ final class PathsToGoal {
       }
     }
 
-    for node in product.nodes where product.automatonState(of: node) != waiting && isGoal(node) { reach(node, .goal) }
+    for node in product.nodes where (includesWaiting || product.automatonState(of: node) != waiting) && isGoal(node) {
+      reach(node, .goal)
+    }
     try product.propagate(queue, isDone: { start != nil }, value: product.address) { step, target in
       reach(step.node, .step, target: target, label: step.label)
     }

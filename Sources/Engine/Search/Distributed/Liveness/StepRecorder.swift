@@ -13,11 +13,15 @@ final class StepRecorder {
     var finalLetters: [UInt64] = []
     var enabled: [Int] = []
     var leavesConstraint = false
+    /// For each property, the automaton states in which some step leaves the state constraint with an obligation.
+    var exits: [Int: Set<Int>] = [:]
   }
 
   private let system: TransitionSystem
   private let packing: Packing
   private let automata: [ProductAutomaton]
+  /// Empty if the model accepts behaviours that leave the state constraint.
+  private let obligations: [Obligations]
   private let ownership: Ownership
   private let scan: SuccessorScan
   private let packer: StatePacker
@@ -48,6 +52,7 @@ final class StepRecorder {
     self.system = system.copy()
     packing = system.packing
     self.automata = automata.map { $0.copy() }
+    obligations = system.checksLivenessWithinConstraint ? [] : self.automata.map(Obligations.init)
     self.ownership = ownership
     self.worker = worker
     self.workers = workers
@@ -74,6 +79,7 @@ final class StepRecorder {
     valuation.finalLetters.removeAll(keepingCapacity: true)
     valuation.enabled.removeAll(keepingCapacity: true)
     valuation.leavesConstraint = false
+    valuation.exits = [:]
 
     for (property, automaton) in automata.enumerated() {
       current.property = property
@@ -101,7 +107,12 @@ final class StepRecorder {
   private func record(_ choice: Path.Choice, from source: UnsafePointer<UInt64>, to successor: UnsafePointer<UInt64>) {
     let condition = conditions.condition(of: choice.action, choice.ordinal, in: source)
     if condition >= 0 && !valuation.enabled.contains(condition) { valuation.enabled.append(condition) }
-    guard evaluating({ system.isWithinConstraint(successor) }) else { return valuation.leavesConstraint = true }
+    guard evaluating({ system.isWithinConstraint(successor) }) else {
+      for (property, obligations) in obligations.enumerated() {
+        valuation.exits[property, default: []].formUnion(obligations.states(leaving: source, for: successor))
+      }
+      return valuation.leavesConstraint = true
+    }
 
     label[0] = UInt64(choice.action)
     label[1] = UInt64(choice.ordinal)
