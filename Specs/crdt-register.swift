@@ -108,7 +108,7 @@ struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: St
       .refutes("a value that was replaced does not come back")
     Model("LWW-Register and its specification", LWWRegister<3, 4>()).checking("the last writer wins")
     // For `prove --any-size`: any number of replicas and updates, and logical clocks of any range.
-    Model("all sizes", LWWRegister<3, 4>()).onlyProved().checking(
+    Model("all sizes", LWWRegister<3, 4>()).onlyProved().acceptingEvaluationErrors().checking(
       "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
       "states only grow", "strong eventual consistency")
   }

@@ -98,7 +98,7 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
     Model("OR-Set and its specification", ORSet<3, 4>(collects: true))
       .checking("a remove takes away what it had observed, and nothing else")
     // For `prove --any-size`: any number of replicas and updates.
-    Model("all sizes", ORSet<3, 4>()).onlyProved().checking(
+    Model("all sizes", ORSet<3, 4>()).onlyProved().acceptingEvaluationErrors().checking(
       "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
       "states only grow", "strong eventual consistency")
   }

@@ -66,7 +66,7 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
     Model("G-Counter with a replica that stops", GCounter<3, 4>(oneMayStop: true)).checking("the others converge")
     Model("G-Counter with a replica left behind", GCounter<3, 4>(oneMayStop: true)).refutes("convergence")
     // For `prove --any-size`: any number of replicas and updates. "convergence" is liveness, which no proof covers.
-    Model("all sizes", GCounter<3, 4>()).onlyProved().checking(
+    Model("all sizes", GCounter<3, 4>()).onlyProved().acceptingEvaluationErrors().checking(
       "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
       "states only grow", "strong eventual consistency")
   }
@@ -131,7 +131,7 @@ struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification
       .refutes("strong eventual consistency")
     Model("PN-Counter and its specification", PNCounter<3, 4>()).checking("every increment and decrement counts")
     // For `prove --any-size`: any number of replicas and updates.
-    Model("PN-Counter, all sizes", PNCounter<3, 4>()).onlyProved().checking(
+    Model("PN-Counter, all sizes", PNCounter<3, 4>()).onlyProved().acceptingEvaluationErrors().checking(
       "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
       "states only grow", "strong eventual consistency")
   }

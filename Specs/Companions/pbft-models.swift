@@ -133,6 +133,6 @@ extension PBFT {
     // For `prove --any-size`: any f, any n above 3f, and any number of views. Like every model of this file, it has one
     // sequence number and two requests.
     Model("all sizes", PBFT<4, 1, 2>(assumesEnoughReplicas: true))
-      .checking("agreement", "a correct replica signs one request in a view").onlyProved()
+      .checking("agreement", "a correct replica signs one request in a view").onlyProved().acceptingEvaluationErrors()
   }
 }

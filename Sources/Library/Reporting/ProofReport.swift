@@ -61,6 +61,9 @@ public struct ProofReport: Sendable {
   package var capacityRemarks: [String] = []
   /// The `notes` that name an evaluation error. Only the command uses them.
   package var errorNotes: [String] = []
+  /// Whether the model lets the proof leave out the steps that end in an evaluation error.
+  package var acceptsEvaluationErrors: Bool = false
+  package var reachedError: ReachedError?
   /// Actions that are disabled in every state that satisfies the proved invariants.
   public var idleActions: [String]
   /// The number of action instances. `questions` is the number of SMT queries.
@@ -84,15 +87,19 @@ public struct ProofReport: Sendable {
     self.seconds = seconds
   }
 
-  /// Whether every property that is not a lemma was proved.
-  public var isProved: Bool {
+  /// Whether every property that is not a lemma was proved, and no step can have an evaluation error that the model
+  /// does not accept.
+  public var isProved: Bool { provesProperties && !hasUnacceptedErrors }
+
+  /// Whether every property that is not a lemma was proved for the runs without an evaluation error.
+  package var provesProperties: Bool {
     anySize?.isProved != false && properties.allSatisfy { $0.verdict == .proved || $0.isStrengthening }
   }
 
   /// Whether some property is proved only for the runs in which no step overflows or fails. A proof that was stopped
   /// may not have looked for such steps.
   package var excludesFailingSteps: Bool {
-    properties.contains { $0.verdict == .proved } && (!failures.isEmpty || stopReason != nil)
+    properties.contains { $0.verdict == .proved } && (!failures.isEmpty || reachedError != nil || stopReason != nil)
   }
 
   package mutating func listPropertiesLeftOut(among declared: [String]) {
@@ -117,6 +124,7 @@ extension ProofReport {
     let open = properties.filter { $0.verdict != .proved && !$0.isStrengthening }
     let proved = properties.filter { $0.verdict == .proved }
     let exception = excludesFailingSteps ? ", excluding steps that overflow or fail" : ""
+    let isBlocked: Bool = provesProperties && hasUnacceptedErrors
 
     let headline: String
     let violated = open.filter { $0.isViolated == true }
@@ -124,6 +132,8 @@ extension ProofReport {
       headline = style.yellow("\(stopReason) before \(quoted(open.filter { $0.verdict == .open })) could be proved")
     } else if properties.isEmpty {
       headline = style.green("proves \(names(assumptions)), which depends only on the constants")
+    } else if isBlocked {
+      headline = headlineOfErrors(in: quoted(proved.filter { !$0.isStrengthening }), style)
     } else if let anySize, open.isEmpty {
       let claim = "proves \(quoted(proved.filter { !$0.isStrengthening }))"
       headline =
@@ -173,10 +183,12 @@ extension ProofReport {
     }
 
     let details = isVerbose ? anySize?.details ?? [] : []
-    lines += (omissions + (anySize?.explanation ?? []) + details + lemmas + notes).map { "    \($0)" }
+    let remarks: [String] = isBlocked && reachedError != nil ? notes.filter { !errorNotes.contains($0) } : notes
+    lines += (omissions + (anySize?.explanation ?? []) + details + lemmas + remarks).map { "    \($0)" }
     // A proof for all sizes names only the actions, so one line is enough.
     let failing = anySize?.isProved == true && !failures.isEmpty ? [failures.joined(separator: ", ")] : failures
     lines += failing.map { "    " + style.yellow("may overflow or fail: \($0)") }
+    if isBlocked { lines += adviceOnErrors.map { "    \($0)" } }
     for action in idleActions {
       lines.append("    " + style.yellow("never enabled while these invariants hold: \(action)"))
     }
@@ -247,6 +259,7 @@ extension ProofReport: JSONRecord {
     .key("seconds", \.seconds), .sparse("anySize", \.anySize),
     .later("excludesFailingSteps", \.excludesFailingSteps), .later("leftOut", \.leftOut),
     .sparse("capacityRemarks", \.capacityRemarks), .sparse("errorNotes", \.errorNotes),
+    .later("acceptsEvaluationErrors", \.acceptsEvaluationErrors), .sparse("reachedError", \.reachedError),
   ]
 
   public var json: JSON { Self.keys.json(of: self) }

@@ -27,6 +27,8 @@ final class Proof {
   /// Formulas that are known to be true in all reachable states.
   var invariants: [Term] = []
   var result = Prover.Result()
+  /// Whether a search has explored all reachable states without an evaluation error.
+  private var isFreeOfErrors: Bool = false
 
   var system: TransitionSystem { translation.system }
   var formulas: SystemFormulas { translation.formulas }
@@ -106,6 +108,7 @@ final class Proof {
     if !isStopped() { strengthenOrRefute() }
     try checkMemory()
     checkActions()
+    settleFailures()
     if translation.constraint != terms.isTrue, outcomes.values.contains(where: \.isProved) {
       result.notes.append("the proof, like a search, does not follow a run beyond the state constraint")
     }
@@ -284,9 +287,16 @@ final class Proof {
         "a run reaches an evaluation error, and the proof treats the failing step as disabled: \(error)\(exception)"
       if !result.notes.contains(note) { result.notes.append(note) }
       result.errorNotes.append(note)
+      // An error in a lemma only makes that lemma unusable.
+      if !system.properties[index].isStrengthening, result.reachedError == nil {
+        result.reachedError = (error, fault.trace)
+      }
       if fault.fault.capacityError?.container.isUnlimitedInProofs ?? false { result.capacityNotes.append(note) }
     }
-    if checked.isComplete && checked.fault == nil { findings[index] = Prover.Finding(isViolated: false) }
+    if checked.isComplete && checked.fault == nil {
+      findings[index] = Prover.Finding(isViolated: false)
+      isFreeOfErrors = true
+    }
     return false
   }
 
@@ -350,6 +360,20 @@ final class Proof {
     note(translation.predicate(.constraint)?.failures ?? [], of: translation.name(of: .constraint)) {
       formulas.solver.check(terms.all(invariants + [formulas.state.isOrdered, $0]))
     }
+  }
+
+  /// Decides by a search whether a run reaches one of the errors that the invariants do not exclude.
+  private func settleFailures() {
+    let goals: [Int] = outcomes.keys.sorted().filter { !system.properties[$0].isStrengthening }
+    guard options.searchesForErrors, !result.failures.isEmpty, result.reachedError == nil, let goal = goals.first,
+      goals.allSatisfy({ outcomes[$0]!.isProved })
+    else { return }
+
+    if !isFreeOfErrors, !isStopped() { search(for: goal, maxStates: 1_000_000, seconds: 5) }
+    guard isFreeOfErrors, result.reachedError == nil else { return }
+    result.failures = []
+    result.capacityFailures = []
+    result.notes.append("a complete search shows that no step has an evaluation error")
   }
 
   private func note(_ failures: [Failure], of part: String, ask: (Term) -> SolverAnswer) {

@@ -17,6 +17,8 @@ public struct Prover {
     /// Invariants that were found for a model of another size, in the form of ``Result/found``.
     package var knownLemmas: [String] = []
     package var generality: Generality?
+    /// Whether to search longer for an evaluation error that the proved invariants do not exclude.
+    package var searchesForErrors: Bool = false
     /// The specification's source text. Together with its integer generic parameters in `sizes`, it provides the names
     /// of types.
     package var source = ""
@@ -66,6 +68,8 @@ public struct Prover {
     public var found: [String] = []
     /// The evaluation errors that the proved invariants do not exclude.
     public var failures: [(action: String, message: String, line: Int?)] = []
+    /// The first evaluation error that a run has reached, with the trace of that run.
+    package var reachedError: (message: String, trace: Trace?)?
     /// The `notes` that name an evaluation error.
     package var errorNotes: [String] = []
     /// The elements of `failures`, by index, and the `notes` that are about a full network or set of values.

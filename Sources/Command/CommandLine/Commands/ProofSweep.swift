@@ -21,7 +21,7 @@ struct ProofSweep {
   /// - Returns: The earlier size whose invariants were enough for this size, if any.
   mutating func add(_ report: ProofReport, as label: String) -> String? {
     results.append((label, report.isProved ? .proved : report.isViolated ? .violated : .open))
-    guard report.isProved, !report.found.isEmpty else { return nil }
+    guard report.provesProperties, !report.found.isEmpty else { return nil }
     guard let index = inferences.firstIndex(where: { Set(report.found).isSubset(of: $0.lemmas) }) else {
       inferences.append((report.found, [label]))
       return nil

@@ -177,7 +177,11 @@ extension ProofReport {
   /// Whether a run violates a property. A false lemma is a mistake in the proof, and not in the protocol.
   var isViolated: Bool { properties.contains { $0.isViolated == true && !$0.isStrengthening } }
 
-  var status: Status { isProved ? .success : isViolated ? .safety : .inconclusive }
+  var status: Status {
+    if isProved { return .success }
+    if isViolated { return .safety }
+    return provesProperties && reachedError != nil ? .evaluationError : .inconclusive
+  }
 
   /// `Inductive` properties get no replay command, because a replay does not check them.
   mutating func addReplayCommands(of model: CompiledModel, _ companions: [String]) {
@@ -185,6 +189,15 @@ extension ProofReport {
       properties[index].replayCommand = property.counterexample.map {
         model.runner.replayCommand(model.model, model.values.map { "\($0.name)=\($0.value)" }, companions, $0.token)
       }
+    }
+    reachedError?.addReplayCommand(of: model, companions)
+  }
+}
+
+extension ProofReport.ReachedError {
+  mutating func addReplayCommand(of model: CompiledModel, _ companions: [String]) {
+    replayCommand = token.map {
+      model.runner.replayCommand(model.model, model.values.map { "\($0.name)=\($0.value)" }, companions, $0)
     }
   }
 }

@@ -27,7 +27,7 @@ extension AnySizeProof {
     if report.properties.contains(where: { $0.isViolated == true && !$0.isStrengthening }) {
       return violation = (sizes, report)
     }
-    if fixedReport == nil || fixedReport?.isProved == false && report.isProved { fixedReport = report }
+    if fixedReport == nil || fixedReport?.provesProperties == false && report.provesProperties { fixedReport = report }
     await add(report.found)
   }
 

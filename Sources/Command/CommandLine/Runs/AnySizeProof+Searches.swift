@@ -61,6 +61,10 @@ extension AnySizeProof {
 
     var sample = Sample(json, sizeNames: sizeNames, holds: lines.last?.boolean)
     sample.evaluationError = lines.last?["error"].string.map { ($0, lines.last?["token"].string) }
+    if reachedError == nil, let error = sample.evaluationError {
+      reachedError = ProofReport.ReachedError(message: error.message, token: error.token)
+      reachedError?.addReplayCommand(of: model, command.choice.compilation.companions)
+    }
     return (sample, report)
   }
 

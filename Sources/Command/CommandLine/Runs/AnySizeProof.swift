@@ -25,6 +25,8 @@ final class AnySizeProof {
   /// The values of the symbolic parameters that `validations` covers.
   var compared: Set<Sizes> = []
   var violation: (sizes: Sizes, report: ProofReport)?
+  /// The first evaluation error that a search has reached, at any size.
+  var reachedError: ProofReport.ReachedError?
   /// The best result of the fixed-size prover.
   var fixedReport: ProofReport?
   var lemmas: [GenericSystem.Claim] = []
@@ -66,6 +68,7 @@ final class AnySizeProof {
         let sil = try await emitted
         system = try translate(sil, first)
         if try await pinConstants(first) {
+          reachedError = nil
           (first, violated) = try await sample(chosen)
           system = try translate(sil, first)
         }
@@ -92,6 +95,8 @@ final class AnySizeProof {
         }
         report = violated
       }
+      report.acceptsEvaluationErrors = first.acceptsEvaluationErrors
+      report.reachedError = reachedError
       report.notes += first.notes.filter { !report.notes.contains($0) }
     } catch let error as Disagreement {
       throw CommandError(

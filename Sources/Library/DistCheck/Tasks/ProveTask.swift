@@ -83,6 +83,10 @@ struct ProveTask: ModelTask {
     report.failures = result.failures.map { "\($0.action): \($0.message)\($0.line.map { " (line \($0))" } ?? "")" }
     report.capacityRemarks = result.capacityNotes + result.capacityFailures.map { report.failures[$0] }
     report.errorNotes = result.errorNotes
+    report.acceptsEvaluationErrors = model.acceptsEvaluationErrors
+    report.reachedError = result.reachedError.map {
+      ProofReport.ReachedError(message: $0.message, token: $0.trace.map { Report.Trace($0).token })
+    }
     channel.send(.proved(report))
   }
 
@@ -171,6 +175,7 @@ struct ProveTask: ModelTask {
     result.keepsQuestions = request.questions != nil
     result.looksForInvariants = request.infers
     result.knownLemmas = request.knownLemmas
+    result.searchesForErrors = !model.acceptsEvaluationErrors && request.rejectedLemmas == nil
     result.generality = request.rejectedLemmas.map { Generality(rejected: $0, hasRing: request.hasRing) }
     result.generality?.onlySuggests = request.onlySuggests
     if let milliseconds = request.timeoutMilliseconds { result.patience = .milliseconds(milliseconds) }

@@ -52,6 +52,7 @@ struct SampleTask: ModelTask {
       "reached": .array(stride(from: 0, to: reached.count, by: 1 + reached.count / 200).map { json(reached[$0]) }),
       "states": .array(entries), "notes": .array(notes.map(JSON.string)),
       "resemblesFailingModel": .boolean(resemblesFailingModel),
+      "acceptsEvaluationErrors": .boolean(model.acceptsEvaluationErrors),
     ])
     channel.send(.line(sample.description))
     search(since: start)

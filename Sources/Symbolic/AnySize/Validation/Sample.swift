@@ -14,6 +14,7 @@ package struct Sample {
   package var notes: [String] { json["notes"].array.compactMap(\.string) }
   /// Whether the listed model that is most like this one is expected to violate one of its properties.
   package var resemblesFailingModel: Bool { json["resemblesFailingModel"] == true }
+  package var acceptsEvaluationErrors: Bool { json["acceptsEvaluationErrors"] == true }
 
   /// - Parameter holds: Nil if the search has failed.
   package init(_ json: JSON, sizeNames: [String], holds: Bool?) {
