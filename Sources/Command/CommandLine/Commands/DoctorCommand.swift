@@ -107,7 +107,7 @@ struct DoctorCommand: AsyncParsableCommand {
     }
 
     let essential: [CompilerFeature] = [.dialects, .warnings]
-    let all = essential + [.syntaxTree, .buildPlan, .disabledPasses]
+    let all = essential + [.syntaxTree, .buildPlan, .disabledPasses, .rawSIL]
     var failing: [CompilerFeature] = []
     do {
       for feature in all where try await !feature.works() { failing.append(feature) }
