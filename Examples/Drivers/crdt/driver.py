@@ -129,6 +129,7 @@ def main() -> None:
                 reply = {"steps": replicas.steps()}
             else:
                 reply = {"state": replicas.take(request["action"], request["args"]), "steps": replicas.steps()}
+                reply["partial"] = True
         except Exception as error:
             reply = {"error": repr(error)}
         print(json.dumps(reply), flush=True)

@@ -224,7 +224,7 @@ func (c *cluster) answer(r request) (reply object) {
 	for _, s := range changed {
 		nodes[s.id-1] = s.state()
 	}
-	return object{"state": object{"node": nodes}, "steps": c.steps()}
+	return object{"state": object{"node": nodes}, "partial": true, "steps": c.steps()}
 }
 
 func main() {

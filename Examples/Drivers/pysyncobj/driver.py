@@ -185,7 +185,7 @@ def main() -> None:
             else:
                 changed = [cluster.take(request["action"], request["args"])]
             reply = {"state": {"node": {server.number: server.state() for server in changed}}, "steps": cluster.steps()}
-            reply["note"] = cluster.note
+            reply |= {"partial": True, "note": cluster.note}
         except Exception as error:
             reply = {"error": repr(error)}
         print(json.dumps(reply), flush=True)

@@ -19,10 +19,9 @@ public typealias DriveReport = DistCheckMessages.DriveReport
 /// var actions: Actions<State> { DriverSteps() }
 /// ```
 ///
-/// Whatever a reply omits keeps its previous value, except that an omitted key of a map becomes nil or empty if its
-/// type allows this. If the map's values are numbers or enum cases, mark the reply as `partial` to say that omitted
-/// keys are unchanged, or the run may be inconclusive. If your code can remove a struct from a map, make the map's
-/// values optional.
+/// Whatever a `partial` reply omits keeps its previous value. In other replies, an omitted key of a map becomes nil or
+/// empty if its type allows this. Any other omission makes the run inconclusive if it could hide a change. If your code
+/// can remove a struct from a map, make the map's values optional.
 ///
 /// A run fails if a value does not fit its type, or if `mayStop` is false and the driver lists either no steps or only
 /// faults. A replay passes if only its last step is no longer offered but was offered earlier in the run, because a bug

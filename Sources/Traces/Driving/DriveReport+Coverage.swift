@@ -98,11 +98,6 @@ extension DriveReport {
     if let most = all.map(\.maxStates).max(), most > 1 {
       notes.append("up to \(grouped(most)) states match the replies; every matching transition counts as taken")
     }
-    if let path = all.lazy.compactMap(\.keptStruct).first {
-      notes.append(
-        "structs that a reply omits, such as \(path.dropFirst()), were assumed to be unchanged; "
-          + "to detect lost entries, make the map's values optional")
-    }
     if isThin, !system.isThin {
       notes.append("the driver lists its own steps, so the actions of the specification were not used")
     }

@@ -78,8 +78,6 @@ final class Coverage {
   var results: Int = 0
   /// Describes something that the driver reported, but that nothing checked.
   var unchecked: String?
-  /// The path of a map entry of struct type that a reply omitted, and that was assumed to be unchanged.
-  var keptStruct: String?
   var reachedGoals: Set<Int> = []
   /// The number of runs that ended early, for each reason.
   var endings: [String: Int] = [:]

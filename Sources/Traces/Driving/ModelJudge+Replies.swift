@@ -24,6 +24,7 @@ extension ModelJudge {
     if mapping == nil {
       coverage.noteFields(of: reply)
       if comparison.hasMapOfStructs { noteLostStruct() }
+      omissions.examine(isStep: true, among: tracker.stateCount) { UnsafePointer(tracker.current[$0]) }
     }
     coverage.maxStates = max(coverage.maxStates, tracker.stateCount)
     try requireStateWithinConstraint()

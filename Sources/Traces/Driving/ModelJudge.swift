@@ -28,6 +28,7 @@ final class ModelJudge: Judge {
   let coverage: Coverage
   let table: StepTable
   let comparison: StateComparison
+  let omissions: OmittedFields
   let results: ResultCheck
   /// The size of a state, in words.
   let words: Int
@@ -83,6 +84,7 @@ final class ModelJudge: Judge {
     table = StepTable(system)
     tracker = LogTracker(system, options: options)
     comparison = StateComparison(system, reply)
+    omissions = OmittedFields(system, reply, coverage)
     words = system.layout.words
     source = system.initialStates[0]
     coverage.actions = system.actions.map { .init(name: $0.name) }
@@ -126,7 +128,9 @@ final class ModelJudge: Judge {
     do { outcome = try tracker.begin(in: initial..<initial + 1) } catch { throw .evaluation(error) }
     comparison.forgetReply()
     _ = try isFitting(outcome)
-    if mapping == nil, try !advance(stateAlone) { throw difference(after: "reset") }
+    guard mapping == nil else { return }
+    guard try advance(stateAlone) else { throw difference(after: "reset") }
+    omissions.examine(isStep: false, among: tracker.stateCount) { UnsafePointer(tracker.current[$0]) }
   }
 
   /// Starts a run with a fresh log mapping, because a mapping can keep state between lines.

@@ -11,6 +11,7 @@ final class ThinJudge: Judge {
   private let coverage: Coverage
   private let decoder: PlainDecoder
   private let results: ResultCheck
+  private let omissions: OmittedFields
   private var initialState: [UInt64] = []
   private let words: Int
   /// The states of the run, one after another.
@@ -31,6 +32,7 @@ final class ThinJudge: Judge {
     self.coverage = coverage
     words = system.layout.words
     decoder = PlainDecoder(system.layout)
+    omissions = OmittedFields(system, reply, coverage)
     predicates = system.properties.map { $0.refinement.map { .step($0.allows) } ?? $0.writtenPredicate ?? $0.predicate }
   }
 
@@ -97,8 +99,10 @@ final class ThinJudge: Judge {
 
         let current = all.baseAddress! + all.count - words
         if let key = decoder.lostKey(in: state, of: reply, current, initial: initialState) { coverage.noteLostKey(key) }
-        if coverage.keptStruct == nil, decoder.hasMapOfStructs {
-          coverage.keptStruct = decoder.lostKey(in: state, of: reply, current, initial: initialState, ofStructs: true)
+        if coverage.unchecked == nil, decoder.hasMapOfStructs,
+          let key = decoder.lostKey(in: state, of: reply, current, initial: initialState, ofStructs: true)
+        {
+          coverage.noteLostKey(key)
         }
       }
     } catch {
@@ -125,6 +129,10 @@ final class ThinJudge: Judge {
   }
 
   private func check(resultOf step: Step? = nil) throws(Halt) {
+    states.withUnsafeBufferPointer { all in
+      omissions.examine(isStep: all.count > words, among: 1) { _ in all.baseAddress! + all.count - words }
+    }
+
     var isRight = true
     var isStuck = false
     var broken: Int?
