@@ -49,6 +49,7 @@ extension VerificationReport {
     let checked = "the best event order explains \(counted(files.map(\.checked).reduce(0, +), "line"))"
     let progress = ordering.means == [.lines] ? "the earlier lines match" : checked
     return switch stopReason {
+    case "names": "the mapping does not say which identity each name in the log stands for"
     case "unchecked" where rejection != nil:
       "\(rejection!.place.text(withFile: logs.count > 1)) does not fit, but a gap in the log may be the cause"
     case "unchecked" where trace != nil: "the log leads to a failure, but a gap in the log may be the cause"

@@ -14,6 +14,15 @@ extension LogReader {
     return error.losing(events: events)
   }
 
+  /// Throws if the line that was read last is not text. Later in a file, such a line may have held any number of events.
+  func requireText(_ line: UnsafeRawBufferPointer) throws(LogError) {
+    guard BinaryData.occurs(in: line) else { return }
+    guard lines.number > 3 || !forms.isEmpty else {
+      throw LogError("the file is not text; unpack it first, or compress it with gzip, zstd, xz or bzip2", file: name)
+    }
+    throw LogError("the line contains bytes that are not text", file: name, line: lines.number).losing(events: .max)
+  }
+
   package func noteComplete(_ record: LogRecord) {
     guard record.isText, record.doubt != .unfinished else { return }
     shapes.add(lastLine)

@@ -31,6 +31,7 @@ extension LogReader {
         }
         return nil
       }
+      try requireText(bytes)
       if splitter.isAtWork {
         try continueDocument(lines.keep(bytes))
       } else if let form = try read(lines.keep(bytes), into: record) {

@@ -58,6 +58,9 @@ extension LogReader {
     telemetry.map { min(line, $0.firstUnorderedLine, cutBatches.first?.line ?? .max, unclosedArrayLine ?? .max) }
   }
 
+  /// The first record of which the SDK has dropped a part, with a phrase such as `40 events`.
+  package var firstDropped: (line: Int, part: String)? { telemetry?.firstDropped }
+
   package var duplicates: Int { telemetry?.duplicates ?? 0 }
 
   /// The first batch of log records that repeats earlier records, but was not dropped, with its number of records.

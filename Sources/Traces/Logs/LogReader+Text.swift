@@ -70,6 +70,7 @@ extension LogReader {
       if let loss = pendingLosses.popFirst() { throw loss }
 
       guard let bytes = try lines.next() else { return false }
+      try requireText(bytes)
       let first = lines.keep(bytes)
       var following: [ProgramOutput.Line] = []
       while following.count < pattern.lineCount - 1, let bytes = try lines.next() {

@@ -16,8 +16,9 @@ import DistCheckLogs
 /// monitor from one thread at a time.
 ///
 /// Events are checked in the order in which they are observed, regardless of ``ValueLogMapping/order``.
-/// ``ValueLogMapping/begin(_:)`` is not called, because there is no log to look at beforehand. An open
-/// parameter for which an event gives no argument takes only the values that the specification lists.
+/// ``ValueLogMapping/begin(_:)`` is not called, because there is no log to look at beforehand, so declare names with
+/// ``names(_:are:)``. An open parameter for which an event gives no argument takes only the values that the
+/// specification lists.
 public final class LogMonitor<Mapping: ValueLogMapping> {
   /// The result of the events so far.
   public enum Verdict: Equatable {
@@ -32,13 +33,8 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
     /// The specification had an evaluation error.
     case failed(String)
 
-    /// Whether the monitor has found no problem so far. This is also true after it has given up with too many states.
-    public var fits: Bool {
-      switch self {
-      case .fits, .tooManyStates: true
-      case .rejected, .broken, .failed: false
-      }
-    }
+    /// Whether all events so far are known to match. This is false after the monitor has given up.
+    public var fits: Bool { if case .fits = self { true } else { false } }
   }
 
   let follower: LogFollower
@@ -47,7 +43,9 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
   public private(set) var eventCount = 0
   /// The current verdict. Once it is anything but ``Verdict/fits(states:)``, it no longer changes.
   public private(set) var verdict: Verdict
-  /// A few lines that explain why the last event was rejected. The text is empty if it was not rejected.
+  /// The number of names that were known when they were last examined.
+  private var nameCount: Int = 0
+  /// A few lines that explain why the last event was rejected, or why the monitor has given up. Otherwise it is empty.
   public private(set) var explanation = ""
 
   /// Creates a monitor that tracks at most `maxStates` possible states.
@@ -73,6 +71,25 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
     verdict = Self.verdict(try follower.tracker.begin(), system)
   }
 
+  /// Declares the names that the lines use for the identities of a type, in order. Call it before the first line, for
+  /// each type that is not interchangeable.
+  ///
+  /// - Throws: `LogError` if there are more names than identities.
+  public func names<Kind, let size: Int>(_ type: ID<Kind, size>.Type, are names: [String]) throws(LogError) {
+    let kind: Layout.IdentityKind = ID<Kind, size>.kind
+    try follower.interpreter.context.names.table(kind.type, name: kind.name, capacity: kind.count).declare(names)
+  }
+
+  private func requireKnownIdentities() throws(LogError) {
+    let count: Int = follower.interpreter.context.names.byType.reduce(0) { $0 + $1.table.names.count }
+    guard count != nameCount else { return }
+    if let doubt = follower.doubtfulNames.first {
+      let advice: [String] = ["list them in that order before the first line: try monitor.\(doubt.call)"]
+      throw record.error(([doubt.reason] + advice + doubt.alternative).joined(separator: "; "))
+    }
+    nameCount = count
+  }
+
   /// Checks the next line of the program's log.
   ///
   /// - Throws: `LogError` for a line that cannot be read; it counts as not observed.
@@ -82,6 +99,7 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
     try record.read(Array(line.utf8), file: "event", line: eventCount + 1)
     let event: RawEvent?
     do { event = try follower.read(record) } catch { throw Self.error(error) }
+    try requireKnownIdentities()
     eventCount += 1
     guard let event else { return verdict }
     return follow(event.observation, shown: record.text(limit: 600))
@@ -103,6 +121,7 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
   private func follow(_ observation: Observation, shown text: String) -> Verdict {
     verdict = Self.verdict(followingLargeValues { follower.tracker.advance(observation) }, follower.system)
     if verdict == .rejected { explanation = follower.explanation(of: observation, number: eventCount, text: text) }
+    if verdict == .tooManyStates { explanation = "too many states fit event \(eventCount); raise maxStates" }
     return verdict
   }
 

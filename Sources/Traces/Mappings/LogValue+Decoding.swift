@@ -5,11 +5,10 @@ import DistCheckLogs
 extension LogValue {
   /// Decodes the value as a type that a state can contain.
   ///
-  /// The log names identities with strings or integers. The first name that appears is the first identity, unless the
-  /// mapping declares the names with
-  /// ``LogPreview/names(_:are:)``. An enum case is a string, or an object with one field if it has a payload. Structs
-  /// and maps are objects, sets and logs are arrays, and `null` is `nil`. A dictionary is an object, or an array of
-  /// `[key, value]` pairs.
+  /// The log names identities with strings or integers. Unless the identities are interchangeable, the mapping has to
+  /// declare the names with ``LogPreview/names(_:are:)``. An enum case is a string, or an object with one field if it
+  /// has a payload. Structs and maps are objects, sets and logs are arrays, and `null` is `nil`. A dictionary is an
+  /// object, or an array of `[key, value]` pairs.
   ///
   /// - Throws: `LogError` if the value is missing or is not a value of the type.
   public func `as`<T>(_ type: T.Type) throws(LogError) -> T {

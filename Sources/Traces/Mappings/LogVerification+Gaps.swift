@@ -21,6 +21,8 @@ extension LogVerification {
     for source in sources { addGaps(of: source, isAccepted: report.verdict == .accepted) }
     if report.verdict != .accepted { possibleCause = possibleCause ?? unreadFile ?? follower.openParameters?.doubt }
     addGapOfSpanEvents(isAccepted: report.verdict == .accepted)
+    addGapsOfDroppedParts(isAccepted: report.verdict == .accepted)
+    if report.verdict == .rejected { possibleCause = possibleCause ?? abandonedBehaviour }
     if let firstBlankLine {
       let text =
         "the mapping gives no step or value for \(counted(blankLines, "line")), starting at \(firstBlankLine); "
@@ -85,6 +87,32 @@ extension LogVerification {
     } else {
       possibleCause = possibleCause ?? "\(text); if they are no steps, pass --allow unmapped-lines"
     }
+  }
+
+  private func addGapsOfDroppedParts(isAccepted: Bool) {
+    for file in sources.flatMap(\.files) {
+      guard let (line, part) = file.reader?.firstDropped else { continue }
+      let text: String =
+        "\(file.counts.name):\(line): OpenTelemetry has dropped \(part) of this record; raise the SDK's limit, such as "
+        + "OTEL_SPAN_EVENT_COUNT_LIMIT or OTEL_ATTRIBUTE_COUNT_LIMIT"
+      if isAccepted || request.allowedGaps.contains(.missingLines) {
+        gaps.append((.missingLines, text))
+      } else {
+        possibleCause = possibleCause ?? "\(text); if no step is missing, pass --allow missing-lines"
+      }
+    }
+  }
+
+  /// Makes the verdict inconclusive if it may depend on the order in which the names appear in the log.
+  func doubtingNames(in given: VerificationReport) -> VerificationReport {
+    let doubts: [NameDoubt] = follower.doubtfulNames
+    guard !doubts.isEmpty, given.verdict != .inconclusive || given.stopReason == "unchecked" else { return given }
+    var report: VerificationReport = Self.inconclusive(given)
+    report.stopReason = "names"
+    report.notes += doubts.flatMap { doubt in
+      [doubt.reason, "list them in that order in the mapping's begin(_:): try log.\(doubt.call)"] + doubt.alternative
+    }
+    return report
   }
 
   private var placesAssumedComplete: String? {

@@ -41,6 +41,8 @@ package final class LogVerification {
   private(set) var firstBlankLine: String?
   /// A message about missing or damaged lines that may have caused the failure, including what the user can do.
   var possibleCause: String?
+  /// A message about a behaviour that ended in an evaluation error, and that might otherwise fit a rejected log.
+  private(set) var abandonedBehaviour: String?
   /// The places where the log is assumed to be complete. Undetected truncation there could explain a failure.
   var assumedComplete: [LostLine] = []
 
@@ -161,7 +163,7 @@ package final class LogVerification {
         report = try LineVerification(self, record).run()
       }
 
-      return try namingGaps(in: report)
+      return doubtingNames(in: try namingGaps(in: report))
     } catch is LogSource.Stopped {
       return stopped()
     } catch let error as ImpossibleOrder {
@@ -232,19 +234,11 @@ package final class LogVerification {
   }
 
   private var notesOnNames: [String] {
-    follower.interpreter.context.names.byType.compactMap { type, name, table in
-      if let repeated = table.repeated.first, table.names.count < table.capacity {
-        return
-          "the name \"\(repeated)\" is given twice, so names cover only \(table.names.count) of the "
-          + "\(table.capacity) values of \(name); in sizes(_:), count the configuration's `names`, not its `elements`"
-      }
-      let isNumbered = table.names.enumerated().allSatisfy { $1 == "\($0)" }
-      guard !table.isDeclared, !isNumbered, table.capacity > 1,
-        !follower.system.interchangeable.contains(where: { $0.type == type })
-      else { return nil }
-      let numbers = table.names.enumerated().prefix(5).map { "\"\($1)\" as \($0)" }.joined(separator: ", ")
-      return "\(name) is not declared interchangeable, and its names were numbered in order of appearance: \(numbers)"
-        + "\(table.names.count > 5 ? ", …" : ""); if the numbering matters, set it with log.names(_:are:) in begin(_:)"
+    follower.interpreter.context.names.byType.compactMap { _, name, table in
+      guard let repeated = table.repeated.first, table.names.count < table.capacity else { return nil }
+      return
+        "the name \"\(repeated)\" is given twice, so names cover only \(table.names.count) of the "
+        + "\(table.capacity) values of \(name); in sizes(_:), count the configuration's `names`, not its `elements`"
     }
   }
 
@@ -290,6 +284,7 @@ package final class LogVerification {
     draft.notes.append(
       "at \(place.file):\(place.line), \(part) fails: \(fault.message); "
         + "behaviours that take this step were not checked")
+    abandonedBehaviour = "such a behaviour may fit the log; to get a verdict, fix that error, or make the type larger"
   }
 
   func rejection(

@@ -14,6 +14,7 @@ enum Logfmt {
     var rest = line
     var fields: [TextField] = []
     var hasCommas = false
+    let comma: UInt8 = UInt8(ascii: ",")
     while let first = rest.first {
       var key: [UInt8]?
       if first == UInt8(ascii: "\"") {
@@ -21,7 +22,10 @@ enum Logfmt {
         key = Array(quoted.bytes)
       } else {
         let word = rest.prefix { $0 != UInt8(ascii: "=") && !$0.isSpace }
-        key = isKey(word) ? Array(word) : nil
+        // A comma stands alone after a quoted value.
+        if word.elementsEqual([comma]) { hasCommas = true }
+        let name: ArraySlice<UInt8> = hasCommas && word.last == comma ? word.dropLast() : word
+        key = isKey(name) ? Array(name) : nil
         rest = rest.dropFirst(word.count)
       }
 
@@ -38,7 +42,9 @@ enum Logfmt {
           return nil
         }
         content = given
-        if !isQuoted, given.bytes.last == UInt8(ascii: ","), rest.isEmpty ? hasCommas : beginsWithPair(rest) {
+        if !isQuoted, given.bytes.last == comma,
+          hasCommas || (given.bytes.count > 1 ? !rest.isEmpty : beginsWithPair(rest))
+        {
           content = TextValue(unquoted: given.bytes.dropLast())
           hasCommas = true
         }

@@ -38,6 +38,8 @@ struct OpenTelemetry {
   private(set) var repetition: Repetition?
   /// The first line from which the batches may be out of chronological order.
   private(set) var firstUnorderedLine: Int = .max
+  /// The first record of which the SDK has dropped a part, with a phrase such as `40 events`.
+  private(set) var firstDropped: (line: Int, part: String)?
   private var latestTime: Int = 0
   private var entries: [Entry] = []
   private var isSorted = false
@@ -204,13 +206,31 @@ struct OpenTelemetry {
 
     let uid = members[..<count].first { $0.name == "log.record.uid" && $0.text != "null" && $0.text != "\"\"" }?.text
     let text = Self.object(members, attributes: count)
-    guard isSpan else { return append(Entry(text: text, line: line, origin: origin, uid: uid)) }
+    guard isSpan else {
+      noteDropped(from: members, line: line)
+      return append(Entry(text: text, line: line, origin: origin, uid: uid))
+    }
     try append(span: Entry(text: text, line: line, origin: origin), members, item, events: "events") {
       event throws(LogError) in
       let time = event["timeUnixNano"].isPresent ? try event["timeUnixNano"].integer : nanoseconds
       return (
         time, try Self.attributes(event["attributes"]) + [("name", JSON(event["name"].stringIfPresent).description)]
       )
+    }
+  }
+
+  /// The fields that count what an SDK has dropped. Jaeger and Zipkin have them as tags.
+  private static let droppedCounts: [String: String] = [
+    "droppedEventsCount": "event", "otel.dropped_events_count": "event", "droppedAttributesCount": "attribute",
+    "otel.dropped_attributes_count": "attribute",
+  ]
+
+  private mutating func noteDropped(from members: Members, line: Int) {
+    for (name, text) in members where firstDropped == nil {
+      guard let part = Self.droppedCounts[name], let count = Double(text.filter { $0 != "\"" }), count >= 1 else {
+        continue
+      }
+      firstDropped = (line, "\(text.filter { $0 != "\"" }) \(part)\(count == 1 ? "" : "s")")
     }
   }
 
@@ -225,6 +245,10 @@ struct OpenTelemetry {
   ) throws(LogError) {
     var span = span
     let events = value[field].kind == .array ? try value[field].elements : []
+    noteDropped(from: members, line: span.line)
+    for count in events.map({ $0["droppedAttributesCount"] }) where count.isPresent {
+      noteDropped(from: [("droppedAttributesCount", count.source)], line: span.line)
+    }
     if !splitsEvents, !events.isEmpty { span.origin.fieldOfEvents = field }
     append(span)
     guard splitsEvents else { return }

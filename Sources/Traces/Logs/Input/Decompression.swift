@@ -2,10 +2,18 @@ import DistCheckSystem
 
 /// Decompresses a source with the system's `gzip`, `zstd`, `xz` or `bzip2`.
 final class Decompression: ByteSource {
-  private static let signatures: [(program: String, bytes: [UInt8])] = [
-    ("gzip", [0x1F, 0x8B]), ("zstd", [0x28, 0xB5, 0x2F, 0xFD]), ("xz", [0xFD, 0x37, 0x7A, 0x58, 0x5A, 0]),
-    ("bzip2", Array("BZh91A".utf8)),
-  ]
+  /// A zstd file may begin with a skippable frame (RFC 8878, section 3.1.2). In bzip2, the level is followed by the
+  /// signature of a block, or of the end of the stream.
+  private static let signatures: [(program: String, bytes: [UInt8])] = {
+    var all: [(program: String, bytes: [UInt8])] = [
+      ("gzip", [0x1F, 0x8B]), ("zstd", [0x28, 0xB5, 0x2F, 0xFD]), ("xz", [0xFD, 0x37, 0x7A, 0x58, 0x5A, 0]),
+    ]
+    for first: UInt8 in 0x50...0x5F { all.append(("zstd", [first, 0x2A, 0x4D, 0x18])) }
+    for level in 1...9 {
+      all += [("bzip2", Array("BZh\(level)1A".utf8)), ("bzip2", Array("BZh\(level)\u{17}r".utf8))]
+    }
+    return all
+  }()
 
   /// Uses the file's magic bytes rather than its extension, because a pipe has no extension.
   static func program(for beginning: [UInt8]) -> String? {

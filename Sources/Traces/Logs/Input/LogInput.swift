@@ -185,7 +185,8 @@ public final class LogInput {
   private func recogniseEncodings() throws(LogError) {
     hasBegun = true
     var peeked = PeekedSource(source)
-    if let program = Decompression.program(for: try peeked.peek(6)) {
+    // A download may compress a file that is compressed already.
+    while encodings.count < 3, let program = Decompression.program(for: try peeked.peek(6)) {
       peeked = PeekedSource(try Decompression(peeked, by: program))
       encodings.append(program)
     }

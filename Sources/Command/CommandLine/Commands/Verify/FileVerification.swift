@@ -171,7 +171,7 @@ struct FileVerification {
     guard let answer = await runner.tryAsking(program, .verify(subject, request(log)), within: patience),
       case .verified(let verification)? = answer.events.last,
       [.accepted, .rejected, .violated].contains(verification.report.verdict)
-        || verification.report.stopReason == "unchecked"
+        || ["unchecked", "names"].contains(verification.report.stopReason)
     else { return nil }
     Terminal.passOn(answer.printed)
     return verification.report
