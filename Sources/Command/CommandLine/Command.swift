@@ -93,7 +93,7 @@ package enum Main {
       }
       if try await Manual.show(askedFor: arguments) { return nil }
 
-      var command = try Command.parsed(arguments)
+      var command = try parseAndRemoveReports(arguments)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()
       } else {
@@ -111,6 +111,19 @@ package enum Main {
       let refusal = refusal(for: error)
       Terminal.complain(refusal.message, details: refusal.details)
       return ExitCode(refusal.status)
+    }
+  }
+
+  private static func parseAndRemoveReports(_ arguments: [String]) throws -> any ParsableCommand {
+    let reports: EarlierReports = EarlierReports(namedIn: arguments)
+    do {
+      let command: any ParsableCommand = try Command.parsed(arguments)
+      // The parser returns a command of its own for --help.
+      if Command.configuration.subcommands.contains(where: { $0 == type(of: command) }) { reports.remove() }
+      return command
+    } catch {
+      if Command.exitCode(for: error) != .success { reports.removeRecognised() }
+      throw error
     }
   }
 

@@ -69,7 +69,7 @@ struct ReportOptions: ParsableArguments {
   }
 
   /// Whether a path names a device or a pipe, such as `/dev/stdout`, which must be written to instead of replaced.
-  private static func isStream(_ path: String) -> Bool {
+  static func isStream(_ path: String) -> Bool {
     var status = stat()
     return stat(path, &status) == 0 && [S_IFCHR, S_IFIFO].contains(status.st_mode & S_IFMT)
       || path.hasPrefix("/dev/std") || path.hasPrefix("/dev/fd/")

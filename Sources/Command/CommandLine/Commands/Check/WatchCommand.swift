@@ -15,6 +15,7 @@ struct WatchCommand: AsyncParsableCommand {
     var status = Status.success
     while Interrupts.count == 0 {
       let saved = SavedFiles(at: command.paths, with: command.compilation.companions)
+      EarlierReports(namedIn: CommandLine.arguments).remove()
       let run: Run
       (run, status) = try await command.check()
       // If the file does not compile, the compiler's messages are enough.
