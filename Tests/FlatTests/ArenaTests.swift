@@ -22,12 +22,29 @@ import Testing
     #expect(counts == [30_000, 15_000, 10_000])
   }
 
+  @Test(.needs(.fullSize)) func loopsThatChangeElementsAreLinear() {
+    defer { ce_reset_arena() }
+    let sums = unlessFailing {
+      let zeros = FlatArray(repeating: 0, count: 20_000)
+      var array = zeros
+      var set = FlatSet(0..<20_000)
+      var dictionary = FlatDictionary(uniqueKeysWithValues: zeros.indices.map { ($0, 0) })
+      for number in array.indices {
+        array[number] = 1
+        dictionary[number]! += 2
+        if number % 2 == 0 { set.remove(number) }
+      }
+      return [zeros.reduce(0, +), array.reduce(0, +), dictionary.values.reduce(0, +), set.count]
+    }
+    #expect(sums == [0, 20_000, 40_000, 10_000])
+  }
+
   @Test func aStepThatCopiesTooMuchGivesUp() {
     defer { ce_reset_arena() }
     let error = #expect(throws: EvaluationError.self) {
       try catchingTraps {
         var array = FlatArray(repeating: 0, count: 10_000)
-        for index in array.indices { array[index] = index }
+        for index in array.indices { array = array.map { $0 + index } }
       }
     }
     #expect(error?.signal?.kind == .fullArena)

@@ -33,10 +33,12 @@ import Testing
   }
 
   private func check(
-    _ system: TransitionSystem, bounds: Bounds = Bounds(), witnesses: Set<String> = [],
+    _ system: TransitionSystem, bounds: Bounds = Bounds(), witnesses: Set<String> = [], facts: CodeFacts? = nil,
     _ adjust: (inout NetworkSetOptions) -> Void
   ) -> CheckResult {
-    let system = system.withoutHiddenInputTest
+    var system = system.withoutHiddenInputTest
+    // Only the command reads the code. With no facts against it, a predicate is left to the tests of the sets.
+    system.codeFacts = facts
     var options = SearchOptions(threads: 1)
     options.tables.use = .never
     options.checksLiveness = false
@@ -205,7 +207,7 @@ import Testing
   private struct Misuse: Specification {
     enum Kind: CaseIterable {
       case loop, replacing, counter, threshold, table, maximum, firstOnly, nesting, manyRemovals, countAfterSending,
-        shortCircuit, chance
+        shortCircuit
     }
     struct Note: NetworkMessage { var number: Int }
     struct State {
@@ -267,7 +269,6 @@ import Testing
       case .countAfterSending:
         network.send(Note(number: 0))
         result = network.count
-      case .chance: result = Int.random(in: 0...1_000) / 2_000
       case .shortCircuit:
         guard network.contains(Note(number: 0)) else { break }
         _ = network.contains { note in
@@ -296,10 +297,10 @@ import Testing
     static var models: Models { [] }
   }
 
-  @Test func sendingARemovedMessageAgainIsAHiddenDeadlock() throws {
+  @Test func sendingARemovedMessageAgainIsADeadlock() throws {
     let result = check(try Resending().lowered()) { _ in }
     #expect(result.facts.networkSets?.isUsed == true)
-    #expect(result.hiddenDeadlock != nil)
+    #expect(result.violated.map(\.kind) == [.deadlock])
   }
 
   /// Sends two notes in one step, which may leave the state constraint or the core unchanged.
@@ -390,6 +391,61 @@ import Testing
     #expect(result.facts.networkSets?.isUsed == true && result.distinctStates == 1 + 2 + 4 + 4)
   }
 
+  @Test func aPredicateAlsoMeetsTheMessagesThatTheStepHasSent() throws {
+    let specification = LastStep(
+      isEnabled: { $0.network.isEmpty },
+      effect: { s in
+        s.network.send(LastStep.Note(number: 2))
+        _ = s.network.contains { note in
+          if note.number == 2 { specificationFailure("no such slot") }
+          return false
+        }
+      })
+    #expect(check(try specification.lowered()) { _ in }.fault?.fault.message == "no such slot")
+  }
+
+  @Test func aPredicateThatMayChangeSomethingKeepsTheSearchExplicit() throws {
+    var impure = CodeFacts(specification: "LastStep")
+    impure.hasImpureMessagePredicate = true
+    let system = try LastStep(isEnabled: { $0.network.contains { $0.number == 0 } }).lowered()
+
+    #expect(check(system) { _ in }.facts.networkSets?.isUsed == true)
+    for facts in [impure, .unknown] {
+      #expect(check(system, facts: facts) { _ in }.facts.networkSets?.obstacle?.reason.contains("side effects") == true)
+    }
+  }
+
+  /// An old vote is counted twice after six steps, while `commits` leads to new cores forever.
+  private struct Retry: Specification {
+    struct Vote: NetworkMessage {}
+    struct State {
+      var commits = 0
+      var isAsking = false
+      var votes = 0
+      var network = Network<2, Vote>(.unordered.losing)
+    }
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Commit") { s in if !s.isAsking { s.commits += 1 } }
+      Action("Ask") { s in
+        guard !s.isAsking && s.network.count < 2 else { return }
+        s.isAsking = true
+        s.network.send(Vote())
+      }
+      Action("TimeOut") { s in (s.isAsking, s.votes) = (false, 0) }
+      Action("Count", receiving: \.network) { s, _ in if s.isAsking { s.votes += 1 } }
+      Action("Lose", losing: \.network)
+    }
+    var properties: Properties<State> { Always("one vote") { s in s.votes < 2 } }
+    static var models: Models { [] }
+  }
+
+  @Test func theSweepReturnsToOldCores() throws {
+    let result = check(try Retry().lowered()) { $0.maxCores = 20_000 }
+    #expect(result.facts.networkSets?.isUsed == true && result.violated.map(\.name) == ["one vote"])
+  }
+
   /// A node is announced only after it has joined, so the property's loop ends for every message that is in flight.
   private struct Announcements: Specification {
     struct Joined: NetworkMessage { var node: Int }
@@ -429,10 +485,9 @@ import Testing
       .loop: "as a whole", .replacing: "as a whole", .counter: "side effect", .maximum: "side effect",
       .threshold: "side effect", .table: "side effect",
       .firstOnly: "side effect", .nesting: "nests", .manyRemovals: "too many", .countAfterSending: "growing",
-      .shortCircuit: "fails on some", .chance: "random number",
+      .shortCircuit: "fails on some",
     ]
-    // Only on Linux can a search see that a step draws a random number.
-    for kind in Misuse.Kind.allCases where kind != .chance || Requirement.isLinux {
+    for kind in Misuse.Kind.allCases {
       let sets = check(try Misuse(kind: kind).lowered()) { _ in }
       let explicit = check(try Misuse(kind: kind).lowered()) { $0.use = .never }
       let reason = try #require(sets.facts.networkSets?.obstacle?.reason, "\(kind)")

@@ -54,12 +54,22 @@ import Testing
     #expect(!result.remarks.contains { $0.text.contains("iteration order") })
   }
 
-  @Test func theReportSaysIfStatesWereLeftOut() throws {
-    let model = Model("few states", Picker())
-    let found = model.hiddenInputs(in: try model.lowered(), .reachable, stepLimit: 2)
+  /// Only one of 21³ states sees an order, and the action that does so is enabled in nearly all of them.
+  struct Queues: Specification {
+    struct State: Variables {
+      var load: [Int] = [0, 0, 0]
+      var items: Set<Int> = [1, 2]
+    }
+    var actions: Actions<State> {
+      Action("accept", for: 0..<3) { s, queue in
+        if s.load == [19, 17, 18] { s.load[s.items.first!] = 20 } else { s.load[queue] = min(s.load[queue] + 1, 20) }
+      }
+    }
+    func mayStop(_ s: State) -> Bool { true }
+  }
 
-    #expect(found.fault == nil)
-    #expect(found.gaps.contains { $0.text.hasPrefix("only a sample of the states") })
+  @Test(.needs(.fullSize)) func everyStateIsTested() throws {
+    #expect(try check(Queues()).fault?.fault.message.contains("iteration order") == true)
   }
 
   struct Counter: Specification {

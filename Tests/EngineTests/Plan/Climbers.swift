@@ -45,6 +45,7 @@ struct Climbers<Extra: ClimbersExtra>: ValueSpecification {
   }
 
   func constraint(_ s: State) -> Bool { s.spread <= 2 }
+  func mayStop(_ s: State) -> Bool { s.height.min.value == top }
 
   var properties: Properties<State> {
     // The bug shows only in states just outside the constraint.

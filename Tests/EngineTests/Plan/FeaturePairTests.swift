@@ -75,9 +75,6 @@ import Testing
     } else {
       #expect(result.verdict == .holds, "\(result)")
       #expect(result.properties.allSatisfy { $0.verdict == .holds || $0.kind == .sometimes && run.uses(.fewestFaults) })
-      // With calls, there is no hidden deadlock, because a system may stop once all its processes have finished.
-      let stalls = run.hasCalls ? 0 : 1
-      #expect((result.hiddenDeadlock == nil ? 0 : 1) == stalls)
       #expect(result.remarks.map(\.text) == plain.remarks.map(\.text))
       #expect(!result.facts.mayStopEverywhere)
     }

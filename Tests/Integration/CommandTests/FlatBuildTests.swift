@@ -71,7 +71,7 @@ import Testing
           case .text: s.note = String(reflecting: quirk)
           case .copies:
             var all = Array(0..<5_000)
-            for index in all.indices { all[index] += 1 }
+            for index in all.indices { all = all.map { $0 + index } }
           }
         }
       }
@@ -84,6 +84,41 @@ import Testing
         Model("trap", Mail(quirk: .trap)).expects(.fails)
         Model("text", Mail(quirk: .text)).expects(.violates("delivered"))
         Model("copies", Mail(quirk: .copies)).expects(.violates("delivered"))
+      }
+    }
+
+    /// "Accept" takes its branch once in 30,000 steps, and long after the tests of the first states.
+    struct Queues: Specification {
+      enum Branch: Enumeration { case sum, first, stored, tie, identity, anyIdentity }
+      typealias Node = ID<Nodes, 3>
+      var branch = Branch.sum
+      struct State {
+        var primary: Node, stale: Node
+        var load = [0, 0, 0, 0], items: Set = [1, 2, 3], sizes = [1: 5, 2: 5, 3: 6], picked: [Int] = []
+      }
+      var initial: Initial<State> {
+        for a in Node.all { for b in Node.all where a != b { State(primary: a, stale: b) } }
+      }
+      func pick(_ s: State) -> [Int] {
+        switch branch {
+        case .sum: [s.items.reduce(0, +)]
+        case .first: [s.items.first!]
+        case .stored: s.items.map { $0 + 1 }
+        case .tie: [s.sizes.min { $0.value < $1.value }!.key]
+        case .identity: [Node.all.first { $0 != s.primary } == s.stale ? 1 : 2]
+        case .anyIdentity: [Node.all.first { $0 != s.primary } == s.primary ? 1 : 2]
+        }
+      }
+      var actions: Actions<State> {
+        Action("Accept", for: 0..<4) { s, q in s.picked.isEmpty && s.load[q] < 9 } then: { s, q in
+          s.load[q] += 1
+          if q == 0 && s.load == [8, 7, 9, 6] { s.picked = pick(s) }
+        }
+      }
+      var interchangeable: Interchangeable { Node.self }
+      func mayStop(_ s: State) -> Bool { true }
+      static var models: Models {
+        for branch in Branch.allCases { Model("\(branch)", Queues(branch: branch)).symmetric() }
       }
     }
 
@@ -139,6 +174,24 @@ import Testing
     #expect(report["flatCollections"]["used"] == .boolean(false))
     #expect(report["flatCollections"]["reason"].string?.contains(reason) == true)
     try await expectSameResults(report, as: model)
+  }
+
+  @Test(arguments: [
+    ("sum", nil), ("anyIdentity", nil), ("first", "iteration order"), ("stored", "iteration order"),
+    ("tie", "iteration order"), ("identity", "not symmetric"),
+  ], ["always", "never"])
+  func aRareBranchOfAFrequentActionIsTested(branch: (model: String, error: String?), build: String) async throws {
+    try await Self.compiled.value
+    let outcome = try await Library.workspace.run("flat.swift", "--model", branch.model, "--optimize", build, "--json")
+    let report = try #require(JSON(parsing: outcome.output))
+
+    if let error = branch.error {
+      #expect(outcome.code == 75 && report["error"]["message"].string?.contains(error) == true, "\(outcome)")
+    } else {
+      // There are ten loads for each of four queues, and the branch leads to one more state.
+      #expect(outcome.code == 0 && report["distinctStates"].integer == 10_001, "\(outcome)")
+      #expect(build == "never" || report["flatCollections"]["used"] == .boolean(true))
+    }
   }
 
   @Test func theRewriteCanBeTurnedOff() async throws {

@@ -2,115 +2,121 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The command refuses models that depend on more than their state, in ways that only it can test.
+/// A model whose steps can depend on more than its state does not hold.
 @Suite(.timed) struct HiddenInputTests {
+  /// A specification whose second step runs some code. No property notices what that code does.
+  struct Use: CustomTestStringConvertible {
+    var name: String
+    var constants = ""
+    var code: String
+    var modifier = ""
+
+    var testDescription: String { name }
+    var source: String {
+      """
+      struct \(name): Specification {
+        \(constants)
+        struct State: Variables { var count = 0, isBad = false, items: Set = [1, 2, 3] }
+        var actions: Actions<State> {
+          Action("Begin") { s in s.count == 0 } then: { s in s.count = 1 }
+          Action("Use") { s in s.count == 1 } then: { s in s.count = 2; \(code) }
+        }
+        static var models: Models { Model("\(name)", \(name)()).mayStopAnywhere()\(modifier) }
+      }
+
+      """
+    }
+  }
+
+  private static let counter = "nonisolated(unsafe) static var calls = 0"
+
+  /// With the kind of input that the report has to name. No run reaches the code behind `s.count > 9`.
+  static let open: [(Use, String)] = [
+    (Use(name: "Epoch", code: "s.isBad = Date().timeIntervalSince1970 < 1_000"), "clock"),
+    (Use(name: "Uptime", code: "s.isBad = s.count > 9 && ProcessInfo.processInfo.systemUptime < 2"), "clock"),
+    (Use(name: "CClock", code: "s.isBad = s.count > 9 && time(nil) < 0"), "clock"),
+    (Use(name: "Draw", code: "if s.count > 9 && Bool.random() { s.isBad = true }"), "randomNumber"),
+    (Use(name: "Seed", constants: "let seed = Int.random(in: 0...9)", code: "s.isBad = seed > 9"), "randomNumber"),
+    (Use(name: "CDraw", code: "s.isBad = s.count > 9 && lrand48() == 0"), "externalCall"),
+    (Use(name: "Hash", code: "s.isBad = s.count.hashValue == 5"), "hashValue"),
+    (Use(name: "Global", constants: counter, code: "Self.calls += 1; s.isBad = Self.calls > 1_000_000"), "variable"),
+    (
+      Use(
+        name: "Object", constants: "final class Box { var calls = 0 }; let box = Box()",
+        code: "box.calls += 1; s.isBad = box.calls > 1_000_000"), "variable"
+    ),
+    (
+      Use(
+        name: "Captured", constants: "let next: () -> Int = { var calls = 0; return { calls += 1; return calls } }()",
+        code: "s.isBad = next() > 1_000_000"), "variable"
+    ),
+  ]
+
+  static let ordered: [Use] = [
+    Use(name: "Temporary", code: "s.isBad = Array(Set(0..<8))[5] == 3"),
+    Use(name: "TwoTemporaries", code: #"s.isBad = Set(["a", "b"]).first != Set(["a", "b"]).first"#),
+    Use(name: "Initialiser", constants: "var order = Array(Set(0..<8))", code: "s.isBad = order[7] == 2"),
+    Use(name: "Ring", constants: #"static let ring = Array(Set(["a", "b"]))"#, code: #"s.isBad = Self.ring[1] == "b""#),
+    Use(
+      name: "EqualHashes", constants: "struct Job: Hashable { var id: Int; func hash(into hasher: inout Hasher) {} }",
+      code: "s.isBad = Set((0..<6).map(Job.init)).first?.id == 2"),
+  ]
+
+  static let harmless: [Use] = [
+    Use(name: "Sorted", constants: "var order = Array(Set(0..<8))", code: "s.isBad = Set(order).sorted()[0] != 0"),
+    Use(name: "Sum", code: "for item in s.items { s.count += item }"),
+    Use(name: "Printed", code: #"print("at \(Date()), \(Int.random(in: 0...9)), \(s.count.hashValue)")"#),
+    Use(name: "Counted", constants: counter, code: "Self.calls += 1; if Self.calls % 1_000 == 0 { print(Self.calls) }"),
+    Use(name: "Unchanged", constants: counter, code: "s.isBad = Self.calls > 0"),
+    Use(name: "Local", constants: "final class Box { var n = 0 }", code: "let box = Box(); box.n += 1; s.count += box.n"),
+    Use(name: "Accepted", code: "s.isBad = time(nil) < 0", modifier: ".accepting(.realClock)"),
+  ]
+
+  private static let others: [Use] = [
+    Use(name: "Expiry", constants: "let start = ContinuousClock.now", code: "s.isBad = .now > start + .seconds(3_600)"),
+    Use(name: "Start", constants: "static let start = Date()", code: "s.isBad = Self.start == .distantPast"),
+    Use(name: "Slow", code: "s.isBad = Array(Set(0..<8)) != Array(Set(0..<8)) && sleep(600) != 0"),
+    Use(name: "Trap", constants: "static let table = [1][Int.bitWidth]", code: "s.count = Self.table"),
+    Use(
+      name: "Equality",
+      constants: """
+        struct Note: NetworkMessage { var id = 0, age = 0; static func == (a: Note, b: Note) -> Bool { a.id == b.id } }
+        """, code: "s.isBad = Network<1, Note>(.unordered).contains(Note())"),
+  ]
+
   private static let source: String = """
     import DistCheckSwift
     import Foundation
 
-    nonisolated(unsafe) private var isRegistered = false
-    nonisolated(unsafe) var calls = 0
-    nonisolated(unsafe) var turn = 0
-    final class Flag: @unchecked Sendable { var isOn = false }
-    let flag = Flag()
-    struct Pod: Hashable {
-      var id = 0, phase = 0
-      static func == (left: Pod, right: Pod) -> Bool { left.id == right.id }
-    }
-    struct Job: Hashable {
-      var id: Int
-      func hash(into hasher: inout Hasher) {}
-    }
-
-    struct Hidden: Specification {
-      enum Input: Enumeration {
-        case none, temporary, twoTemporaries, initialiser, staticConstant, hashValue, global, object, captured, counter
-        case equalHashes, clock, date, uptime, timer, startingTime, cRandom, turns, thread, threadAndClock, slow
-      }
-      static let start = ContinuousClock.now
-      static let ring = Array(Set(["a", "b", "c"]))
-
-      var input = Input.none
-      var order = Array(Set(0..<8))
-
-      struct State: Variables {
-        var log: [String] = []
-        var rest: Substring = "a"
-        var isBad = false
-      }
-
-      var actions: Actions<State> {
-        var isCaptured = false
-        Action("Register") { s in s.log.isEmpty } then: { s in
-          s.log = ["registered"]
-          if input == .global { isRegistered = true }
-          if input == .counter { calls += 1 }
-          flag.isOn = true
-          isCaptured = true
-        }
-        Action("Use") { s in !s.log.contains("used") } then: { s in
-          s.log.append("used")
-          s.isBad =
-            switch input {
-            case .none, .counter: Set(order).sorted()[0] != 0 || Self.ring.count != 3
-            case .temporary: Array(Set(0..<8))[5] == 3
-            case .twoTemporaries: Set(["a", "b"]).first != Set(["a", "b"]).first
-            case .equalHashes: Set((0..<6).map(Job.init)).first?.id == 2
-            case .initialiser: order[7] == 2
-            case .staticConstant: Self.ring[1] == "c"
-            case .hashValue: s.log.count.hashValue & 7 == 5
-            case .global: !isRegistered
-            case .object: !flag.isOn
-            case .captured: !isCaptured
-            case .clock: time(nil) > 0 && Self.hasExpired()
-            case .date: Self.isNearEpoch()
-            case .uptime: ProcessInfo.processInfo.systemUptime < 2
-            case .timer: Self.waitForTimer() && Self.isNearEpoch()
-            case .startingTime: (Self.start - ContinuousClock().systemEpoch).components.seconds % 2 == 0
-            case .cRandom: Self.number % 2 == 0
-            case .turns, .thread: false
-            case .threadAndClock: time(nil) < 0
-            case .slow: Array(Set(0..<8)) != Array(Set(0..<8)) && sleep(600) != 0
-            }
-        }
-        Action("Route", for: 0..<2) { s, _ in input == .turns } then: { s, route in
-          turn += 1
-          s.isBad = route == 0 && turn % 2 == 0
-        }
-        Action("Log") { s in input == .thread || input == .threadAndClock } then: { s in Self.queue.async { calls += 1 } }
-      }
-      static let number = lrand48()
-      static let queue = DispatchQueue(label: "log")
-      static func hasExpired() -> Bool { ContinuousClock.now > start + .seconds(3_600) }
-      static func waitForTimer() -> Bool {
-        let done = DispatchSemaphore(value: 0)
-        queue.asyncAfter(deadline: .now() + .microseconds(100)) { done.signal() }
-        return done.wait(timeout: .distantFuture) == .success
-      }
-      static func isNearEpoch() -> Bool { Date().timeIntervalSince1970 < 1_000 }
-      func mayStop(_ s: State) -> Bool { true }
-      static var models: Models {
-        for input in Input.allCases { Model("\\(input)", Hidden(input: input)) }
-        Scenario("a scenario", Hidden(input: .temporary)) { "Use" }
-      }
-    }
-
+    \((open.map(\.0) + ordered + harmless + others).map(\.source).joined())
     struct Election: Specification {
       var leader = Set([0, 1, 2]).first!
       var rounds = 1
       struct State: Variables { var owner = -1 }
       var actions: Actions<State> { Action("Elect") { s in s.owner = leader } }
       var properties: Properties<State> { Always("a node") { s in s.owner < 3 } }
+      func mayStop(_ s: State) -> Bool { true }
       static var models: Models {
         Model("first of a set", Election())
         Model("given leader", Election(leader: 1))
+        Scenario("a scenario", Election()) { "Elect" }
       }
     }
 
-    struct Long: Specification {
-      struct State: Variables { var count = 0 }
-      var actions: Actions<State> { Action("Count") { s in s.count = (s.count + 1) % 17_000 } }
-      static var models: Models { Model("long", Long()) }
+    struct Race: Specification {
+      \(counter)
+      var isLucky = false
+      struct State: Variables { var count = 0, isBad = false }
+      var actions: Actions<State> {
+        Action("Count") { s in s.count == 0 } then: { s in s.count = 1; Self.calls += 1 }
+        Action("Fail") { s in s.count == 0 } then: { s in s.count = 2; s.isBad = isLucky ? Self.calls > 0 : time(nil) > 0 }
+      }
+      var properties: Properties<State> { Always("good") { s in !s.isBad } }
+      func mayStop(_ s: State) -> Bool { true }
+      static var models: Models {
+        Model("real violation", Race())
+        Model("violation by another step", Race(isLucky: true))
+      }
     }
 
     #if os(Linux)
@@ -120,6 +126,7 @@ import Testing
         var actions: Actions<State> {
           Action("Raise") { s in s.info.tcpi_backoff = readsBitField && s.info.tcpi_snd_wscale == 3 ? 2 : 1 }
         }
+        func mayStop(_ s: State) -> Bool { true }
         static var models: Models {
           Model("bit field", Header(readsBitField: true))
           Model("padding", Header())
@@ -144,7 +151,9 @@ import Testing
     try await Self.compiled.value
     var outcome = try await Library.workspace.run(
       arguments: [command, "inputs.swift", "--model", model, "--optimize", "never"] + options)
-    outcome.output = (outcome.output + outcome.errors).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    if !options.contains("--json") {
+      outcome.output = (outcome.output + outcome.errors).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    }
     return outcome
   }
 
@@ -153,53 +162,76 @@ import Testing
     return try #require(lines.firstIndex { $0.contains(text) }) + 1
   }
 
-  @Test(arguments: [
-    ("temporary", "the iteration order"), ("twoTemporaries", "the iteration order"),
-    ("equalHashes", "the iteration order"),
-    ("initialiser", "the iteration order"), ("staticConstant", "the iteration order"), ("hashValue", "a hash value"),
-    ("global", "the variable isRegistered outside"), ("object", "a variable or an object outside"),
-    ("captured", "a variable or an object outside"),
-  ])
-  func aDependenceIsAnError(model: String, cause: String) async throws {
-    let outcome = try await run(model)
+  // MARK: Inputs in the compiled code
+
+  @Test(arguments: open) func aReachableInputLeavesTheResultOpen(use: Use, input: String) async throws {
+    let outcome = try await run(use.name, "--json")
+    let found = try #require(JSON(parsing: outcome.output))["hiddenInputs"][0]
+    let first = try line(of: "struct \(use.name):")
+
+    #expect(outcome.code == 20)
+    #expect(found["input"].string == input)
+    #expect([first + 1, first + 5].contains(found["line"].integer))
+  }
+
+  @Test(arguments: harmless) func aHarmlessUseHolds(use: Use) async throws {
+    let outcome = try await run(use.name)
+    #expect(outcome.code == 0, "\(outcome)")
+  }
+
+  @Test func theReportNamesTheLineAndTheRemedy() async throws {
+    let output = try await run("Hash").output
+
+    #expect(output.contains("inconclusive: the result can depend on a hash value (inputs.swift:\(try line(of: "== 5")))"))
+    #expect(output.contains("add `.accepting(.fixedHashValues)` to the model"))
+  }
+
+  @Test(arguments: ["graph", "outcomes", "simulate"]) func otherCommandsStopToo(command: String) async throws {
+    let outcome = try await command == "simulate" ? run("Draw", command: command, "--walks", "3") : run("Draw", command: command)
+    #expect(outcome.code == 20 && outcome.output.contains("can depend on a random number"), "\(outcome)")
+  }
+
+  @Test func aCounterexampleStandsIfItIsAnExecution() async throws {
+    #expect(try await run("real violation").code == (Requirement.isLinux ? 12 : 20))
+    #expect(try await run("violation by another step", "--threads", "1").code == 20)
+  }
+
+  @Test(.needs(.linux)) func aDependenceOnTheClockHasATrace() async throws {
+    let outcome = try await run("Expiry")
 
     #expect(outcome.code == 75)
-    #expect(
-      outcome.output.contains(
-        "inputs.swift:\(try line(of: "Action(\"Use\")")): action Use: its result depends on \(cause)"))
+    #expect(outcome.output.contains(":\(try line(of: ".seconds(3_600)")): action Use: its result depends on the real clock"))
   }
 
-  @Test func aPartialTestOfHashValuesIsMentioned() async throws {
-    let remark = "`hashValue` was tested only in the first states"
-    #expect(try await run("long").output.contains(remark))
-    #expect(try await !run("none").output.contains(remark))
+  @Test(.needs(.linux)) func aStartingTimeIsAnAssumption() async throws {
+    let outcome = try await run("Start")
+    #expect(outcome.code == 0 && outcome.output.contains("the verdict assumes that any starting time would do"))
   }
 
-  @Test func anEqualityWithoutAHashIsMentioned() async throws {
-    #expect(try await run("temporary").output.contains("needs a `hash(into:)` that ignores it too"))
+  @Test func anOwnEqualityThatANetworkIgnoresIsRefused() async throws {
+    let outcome = try await run("Equality")
+    #expect(outcome.code == 75 && outcome.output.contains("Note has its own ==, but a Network compares"), "\(outcome)")
   }
 
-  @Test(.needs(.linux)) func harmlessUsesHold() async throws {
-    let outcome = try await run("none")
-
-    #expect(outcome.code == 0)
-    #expect(!outcome.output.contains("iteration order"))
-    #expect(outcome.output.contains("loses its base string after each step (inputs.swift:\(try line(of: "var rest")))"))
+  @Test(.needs(.linux)) func aTrapInAStaticConstantIsAnError() async throws {
+    let outcome = try await run("Trap", "--threads", "2")
+    #expect(outcome.code == 75 && outcome.output.contains("Index out of range"), "\(outcome)")
   }
 
-  @Test(.needs(.linux)) func aCounterIsNamed() async throws {
-    let outcome = try await run("counter")
+  // MARK: Iteration order
 
-    #expect(outcome.code == 0)
-    #expect(outcome.output.contains("steps change the variable calls"))
-    #expect(outcome.output.contains("affect the behaviour (inputs.swift:\(try line(of: "var calls")))"))
+  @Test(arguments: ordered) func aDependenceOnAnOrderIsAnError(use: Use) async throws {
+    let outcome = try await run(use.name)
+
+    #expect(outcome.code == 75)
+    #expect(outcome.output.contains("\(try line(of: use.code)): action Use: its result depends on the iteration order"))
   }
 
-  @Test(.needs(.linux)) func otherCommandsTestToo() async throws {
-    #expect(try await run("temporary", command: "simulate", "--walks", "3").code == 75)
-    #expect(try await run("none", command: "simulate", "--walks", "3").code == 0)
-    #expect(try await run("initialiser", command: "graph").code == 75)
-    #expect(try await run("a scenario").output.contains("action Use: its result depends on the iteration order"))
+  @Test(.needs(.linux)) func otherCommandsTestOrdersToo() async throws {
+    #expect(try await run("Temporary", command: "simulate", "--walks", "3").code == 75)
+    #expect(try await run("Sum", command: "simulate", "--walks", "3").code == 0)
+    #expect(try await run("Initialiser", command: "graph").code == 75)
+    #expect(try await run("a scenario").output.contains("action Elect: its result depends on the iteration order"))
   }
 
   @Test(.needs(.z3)) func aProofTestsTheConstants() async throws {
@@ -212,25 +244,12 @@ import Testing
 
   @Test(.needs(.linux)) func aChangedConstantAddsNoTable() async throws {
     let outcome = try await run("given leader", "-D", "rounds=2")
-
-    #expect(outcome.code == 0)
-    #expect(!outcome.output.contains("iteration order"))
-  }
-
-  @Test func instancesThatTakeTurnsAreRefused() async throws {
-    #expect(try await run("turns").code == 75)
-  }
-
-  @Test func anUnknownCauseIsNotBlamedOnAKnownOne() async throws {
-    let outcome = try await run("cRandom")
-
-    #expect(outcome.code == 75)
-    #expect(outcome.output.contains("its result changed when the model was set up and evaluated again"))
+    #expect(outcome.code == 0 && !outcome.output.contains("iteration order"))
   }
 
   /// The step sleeps only if two equal sets have different orders, which happens in the test but not in the search.
   @Test func theTimeLimitStopsTheTests() async throws {
-    let outcome = try await run("slow", "--timeout", "3s")
+    let outcome = try await run("Slow", "--timeout", "3s")
 
     #expect(outcome.code == 20)
     #expect(outcome.output.contains("inconclusive: stopped by --timeout after all states had been explored"))
@@ -238,54 +257,6 @@ import Testing
   }
 
   #if os(Linux)
-    @Test(.needs(.linux)) func theReadOfTheClockThatMattersIsNamed() async throws {
-      let outcome = try await run("clock")
-
-      #expect(outcome.code == 75)
-      let place = "inputs.swift:\(try line(of: "func hasExpired")): action Use"
-      #expect(outcome.output.contains("\(place): its result depends on the real clock"))
-    }
-
-    /// These commands test the model before they have taken any step.
-    @Test(.needs(.linux), arguments: ["graph", "outcomes"])
-    func aClockIsRefusedBeforeTheRun(command: String) async throws {
-      let outcome = try await run("clock", command: command)
-      #expect(outcome.code == 75 && outcome.output.contains("its result depends on the real clock"), "\(outcome)")
-    }
-
-    /// The function behind `Date()` has no unwind tables.
-    @Test(.needs(.linux)) func theLineOfADateIsNamed() async throws {
-      let place = "inputs.swift:\(try line(of: "func isNearEpoch")): action Use"
-      #expect(try await run("date").output.contains("\(place): its result depends on the real clock"))
-    }
-
-    /// A timer whose deadline had been moved would stall the test before it reached the time that matters.
-    @Test(.needs(.linux), arguments: ["uptime", "timer"]) func anEarlyTimeIsTried(model: String) async throws {
-      #expect(try await run(model).output.contains("action Use: its result depends on the real clock"))
-    }
-
-    @Test(.needs(.linux)) func aStartingTimeIsAnAssumption() async throws {
-      let outcome = try await run("startingTime")
-
-      #expect(outcome.code == 0)
-      #expect(outcome.output.contains("the verdict assumes that any starting time would do"))
-    }
-
-    @Test(.needs(.linux)) func globalsAreLeftAloneBesideAThread() async throws {
-      let outcome = try await run("thread")
-
-      #expect(outcome.code == 0)
-      #expect(outcome.output.contains("were not tested, because the specification starts threads"))
-      #expect(outcome.output.contains("`DispatchTime` and their reads of the clock were not tested"))
-    }
-
-    /// For `graph`, the thread starts only while the sample is being taken.
-    @Test(.needs(.linux)) func globalsAreLeftAloneBesideALateThread() async throws {
-      let outcome = try await run("threadAndClock", command: "graph")
-      let text = outcome.output + outcome.errors
-      #expect(outcome.code == 0 && text.contains("because the specification starts threads"), "\(outcome)")
-    }
-
     @Test(.needs(.linux)) func bitFieldsAreRefused() async throws {
       #expect(try await run("bit field").output.contains("action Raise: it reads a bit field of the field info"))
       #expect(try await run("bit fields in an array").code == 65)

@@ -152,10 +152,7 @@ final class CodeReach {
     else { return }
 
     for reference in function.instructions {
-      if reference.opcode == "keypath" {
-        let accessors = function.references.filter { reference.text.includes("@\($0.symbol) ") }
-        entries += accessors.map { Entry(function: $0) }
-      }
+      if reference.opcode == "keypath" { addAccessors(ofKeyPath: reference) }
       guard reference.opcode == "function_ref", let closure = function.callee(reference.results[0]).targets.first,
         !closure.initializesGlobal
       else { continue }
@@ -167,6 +164,18 @@ final class CodeReach {
         entries.append(Entry(function: closure, use: use))
       }
     }
+  }
+
+  private func addAccessors(ofKeyPath path: CodeInstruction) {
+    let function = path.function
+    let accessors = function.references.filter { path.text.includes("@\($0.symbol) ") }
+    // A key path that stands for a function is captured by a closure, and is applied only when that closure runs.
+    let uses = function.users(of: path.results[0]).filter { !$0.isBookkeeping }.flatMap { user in
+      user.opcode == "partial_apply" ? function.finalUses(of: user.results[0]) : [(user, false)]
+    }
+    let escapes = !uses.isEmpty && uses.allSatisfy(\.escapes)
+    if escapes { escaping[function, default: []].formUnion(accessors) }
+    for use in escapes ? uses.map(\.use) : [path] { entries += accessors.map { Entry(function: $0, use: use) } }
   }
 }
 

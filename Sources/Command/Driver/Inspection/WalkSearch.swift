@@ -48,7 +48,7 @@ final class WalkSearch {
     if instruction.opcode.begins(with: "init_existential") {
       return isOrdered(instruction.text.after(", $"), at: instruction) && influence.canAffectResult(instruction.originOfMemory)
     }
-    guard instruction.isCall else { return false }
+    guard instruction.isCall, !instruction.callee.name.begins(with: "default argument ") else { return false }
 
     let callee = instruction.callee
     let types = instruction.substitutions.map(\.type)
@@ -265,7 +265,14 @@ extension CodeReach {
   /// Whether a closure returns the values of an action's parameter.
   fileprivate func listsChoices(_ function: CodeFunction) -> Bool {
     let uses = entries.filter { $0.function == function }
-    return !uses.isEmpty && uses.allSatisfy { $0.use.map { $0.isCall && $0.callee.declaresAction } ?? false }
+    guard !uses.isEmpty, uses.allSatisfy({ $0.use.map { $0.isCall && $0.callee.declaresAction } ?? false }) else {
+      return false
+    }
+    // Other code may call a getter that a key path names.
+    return all.allSatisfy { caller in
+      !caller.references.contains(function) || caller.name.begins(with: "key path getter for ")
+        || !caller.calls.contains { $0.callee.targets.contains(function) }
+    }
   }
 
   /// The first of the user's types in a type that has a hand-written `==` or `<`.
