@@ -37,7 +37,10 @@ struct MessageDelivery: Specification {
   var refusesOld = false
 
   typealias Number = Bounded<1, 4>
-  struct Message: NetworkMessage { var number: Number, hasValidCode = true }
+  struct Message: NetworkMessage {
+    var number: Number, hasValidCode = true
+    var link: Int { 0 }
+  }
 
   struct State: BitwiseCopyable {
     // The sender's state.

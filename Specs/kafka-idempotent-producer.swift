@@ -39,10 +39,14 @@ struct KafkaIdempotentProducer: Specification {
     var producer: ProducerId
     var epoch: Epoch
     var sequence: Bounded<0, 3>
+    var link: Int { 0 }
   }
 
   enum Outcome: Enumeration { case ok, outOfOrder, oldEpoch, retriable }
-  struct Response: NetworkMessage { var record: Record, outcome: Outcome }
+  struct Response: NetworkMessage {
+    var record: Record, outcome: Outcome
+    var link: Int { 0 }
+  }
 
   /// The broker's record of a producer.
   struct Entry { var epoch: Epoch, lastSequence: Bounded<0, 3> }

@@ -123,7 +123,10 @@ import TestSupport
 
   // MARK: In specifications
 
-  struct Number: NetworkMessage, Equatable { var value: UInt8 }
+  struct Number: NetworkMessage, Equatable {
+    var value: UInt8
+    var link: Int { 0 }
+  }
 
   struct State: BitwiseCopyable {
     var network: Network<4, Number>
@@ -223,7 +226,7 @@ import TestSupport
     #expect(try text(network) == "n0 → n1: [stop], n2 → n0: [stop]")
     network.send(.ping(1), from: 0, to: 1)
     #expect(try text(network) == "n0 → n1: [stop, ping(1)], n2 → n0: [stop]")
-    // Messages without a sender and a receiver all share one link.
+    // A single link is shown as a plain list.
     var plain = Network<4, Number>(.fifo)
     plain.send(Number(value: 2))
     plain.send(Number(value: 1))

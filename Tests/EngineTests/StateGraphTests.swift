@@ -45,6 +45,8 @@ import Testing
           name: "possible", location: SourceLocation(file: "", line: 0),
           predicate: .possible { goals.contains(encoding.number(at: $0)) })
       ]
+      let strict = Checker(system).check()
+      system.checksLivenessWithinConstraint = true
       let result = Checker(system).check()
       guard result.stopReason != .constraint else { continue }
       // Finds the first state, in breadth-first order, that can neither reach a goal nor leave the constraint.
@@ -54,6 +56,12 @@ import Testing
       }
       #expect((result.verdict == .violated) == !lost.isEmpty, "seed \(seed)")
       #expect(result.properties[0].trace?.steps.count == lost.values.min(), "seed \(seed)")
+      let isInDoubt = lengths.keys.contains {
+        !table.isOutside[$0] && reachable(from: $0, table).allSatisfy { !goals.contains($0) }
+      }
+      #expect(
+        strict.properties[0].verdict == (!lost.isEmpty ? .violated : isInDoubt ? .inconclusive : .holds), "seed \(seed)"
+      )
       if lost.isEmpty { held += 1 } else { violated += 1 }
       table.goals = []
     }

@@ -29,7 +29,12 @@ struct TableSpecification<State: Numbered>: Specification {
   }
 
   /// The tables have sets, so testing their iteration orders would take longer than the search.
-  func system() throws -> TransitionSystem { try lowered().withoutHiddenInputTest }
+  func strictSystem() throws -> TransitionSystem { try lowered().withoutHiddenInputTest }
+
+  /// The system whose temporal properties ignore the behaviours that leave the state constraint, as the references do.
+  func system() throws -> TransitionSystem {
+    try Model("", self).livenessWithinConstraint().lowered().withoutHiddenInputTest
+  }
 
   private func isEnabled(_ action: Int, _ state: State, _ ordinal: Int) -> Bool {
     table.actions[action][state.number][ordinal] != nil

@@ -6,6 +6,12 @@
 // options: --model outside
 // row: A temporal property, where every fair behaviour leaves the state constraint
 // options: --model leaving
+// row: A temporal property that a behaviour has not yet satisfied when it leaves the state constraint
+// options: --model owing
+// row: Two different messages on a `.fifo` link that their fields leave uncertain
+// options: --model links
+// row: A slice whose indices do not start at 0
+// options: --model slice
 // row: A search that reaches `--max-depth`
 // options: --model clock --max-depth 3
 // row: A search that reaches `--max-states`
@@ -32,7 +38,7 @@
 import DistCheck
 
 struct Clock: Specification {
-  enum Wrong: Enumeration { case nothing, full, endless, outside, leaving }
+  enum Wrong: Enumeration { case nothing, full, endless, outside, leaving, owing }
   var wrong = Wrong.nothing
   var isTemporal = false
 
@@ -60,8 +66,9 @@ struct Clock: Specification {
   }
   var properties: Properties<State> {
     if isTemporal || wrong == .leaving { Eventually("nine") { s in s.now == 9 } }
+    if wrong == .owing { Eventually("seen") { s in s.seen.contains(true) } }
   }
-  func constraint(_ s: State) -> Bool { wrong != .outside && (wrong != .leaving || s.now < 9) }
+  func constraint(_ s: State) -> Bool { wrong != .outside && (wrong != .leaving && wrong != .owing || s.now < 9) }
   func mayStop(_ s: State) -> Bool { s.now == 9 }
   var interchangeable: Interchangeable { Node.self }
 
@@ -70,7 +77,8 @@ struct Clock: Specification {
     Model("capacity", Clock(wrong: .full))
     Model("endless", Clock(wrong: .endless))
     Model("outside", Clock(wrong: .outside))
-    Model("leaving", Clock(wrong: .leaving))
+    Model("leaving", Clock(wrong: .leaving)).livenessWithinConstraint()
+    Model("owing", Clock(wrong: .owing))
     Model("temporal", Clock(isTemporal: true))
     Model("symmetric", Clock(isTemporal: true)).symmetric()
   }
@@ -131,4 +139,26 @@ struct Uncounted: Specification {
     }
   }
   static var models: Models { Model("count", Uncounted()) }
+}
+
+struct Stream: Specification {
+  enum Note: NetworkMessage { case first, second }
+  var dropsFirst = false
+  struct State: Variables {
+    var network = Network<2, Note>(.fifo)
+    var rest: ArraySlice<Int> = [1, 2]
+  }
+  var actions: Actions<State> {
+    Action("Send") { s in
+      s.network.isEmpty
+    } then: { s in
+      for note in [Note.first, .second] { s.network.send(note) }
+      if dropsFirst { s.rest = s.rest.dropFirst() }
+    }
+  }
+  func mayStop(_ s: State) -> Bool { true }
+  static var models: Models {
+    Model("links", Stream())
+    Model("slice", Stream(dropsFirst: true))
+  }
 }

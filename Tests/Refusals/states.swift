@@ -16,6 +16,10 @@
 // options: --model sets
 // row: A `link` that is not an `Int`, in a message on a `.fifo` network
 // options: --model link
+// row: A `.losing` network without an action that loses its messages
+// options: --model losing
+// row: A `.duplicating` network without an action that receives or duplicates its messages
+// options: --model duplicating
 
 import DistCheck
 
@@ -88,4 +92,15 @@ struct Channels<let count: Int>: Specification {
   struct State: BitwiseCopyable { var network = Network<2, Note>(.fifo) }
   var initial: Initial<State> { State() }
   static var models: Models { Model("link", Channels<2>()) }
+}
+
+struct Faultless: Specification {
+  enum Note: NetworkMessage { case note }
+  var transport = Transport.unordered.losing
+  struct State: BitwiseCopyable { var network: Network<2, Note> }
+  var initial: Initial<State> { State(network: Network(transport)) }
+  static var models: Models {
+    Model("losing", Faultless())
+    Model("duplicating", Faultless(transport: .unordered.duplicating))
+  }
 }

@@ -1,3 +1,4 @@
+import DistCheckSearch
 import DistCheckSwift
 import TestSupport
 import Testing
@@ -465,7 +466,10 @@ import Testing
     }
   }
 
-  struct Note: NetworkMessage { var number: Int }
+  struct Note: NetworkMessage {
+    var number: Int
+    var link: Int { 0 }
+  }
 
   struct Faulty: Variables {
     struct Memory: Volatile { var isUp = false }
@@ -498,7 +502,8 @@ import Testing
     start.network = Network(transport)
     for message in 1...3 { start.network.send(Note(number: message)) }
     func counts(@ActionsBuilder<Faulty> _ actions: @escaping () -> Actions<Faulty>) throws -> [Int] {
-      let result = try check(Machine(start, steps: actions))
+      // `check` would insist on an action for each fault of the transport.
+      let result = Checker(try Machine(start, steps: actions).lowered()).check()
       return [result.distinctStates, result.generatedStates]
     }
 

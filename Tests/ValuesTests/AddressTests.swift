@@ -26,12 +26,6 @@ import Testing
     return (0..<network.choiceCount).compactMap { network.choice(at: $0) }
   }
 
-  private func omissions<State>(_ state: State) throws -> [String] {
-    try Machine(state) { Action("idle") { _ in } }.lowered().presentation.omissions.map {
-      "\($0.behaviour); \($0.remedy)"
-    }
-  }
-
   // MARK: Links
 
   @Test func addressesOfDifferentTypesAreDifferent() {
@@ -56,7 +50,7 @@ import Testing
     #expect(deliverable(Lone.data(to: 1), .data(to: 2), .data(to: 1)).count == 2)
   }
 
-  @Test func aDeclaredLinkWins() throws {
+  @Test func aDeclaredLinkWins() {
     struct Channelled: NetworkMessage {
       var from: String
       var to: String
@@ -65,7 +59,6 @@ import Testing
     let sent = deliverable(
       Channelled(from: "a", to: "1"), Channelled(from: "b", to: "3"), Channelled(from: "a", to: "2"))
     #expect(sent.map(\.to) == ["2", "1"])
-    #expect(try omissions(Holder(field: Network<2, Channelled>(.fifo))).isEmpty)
   }
 
   @Test func contentIsNotAnAddress() {
@@ -75,25 +68,6 @@ import Testing
     }
     let orders = (0..<2).map { Order(serial: $0, transfer: Letter(from: $0, to: 2)) }
     #expect(deliverable(orders[0], orders[1]).map(\.serial) == [0])
-  }
-
-  // MARK: Reports
-
-  @Test func theReportSaysWhichMessagesShareAnOrder() throws {
-    #expect(
-      try omissions(Holder(field: Network<2, Mixed>(.fifo))) == [
-        "overtaking on field, where the messages wait, stop share one order; fields named from and to, or declare link",
-        "overtaking on field, where the messages grant, revoke share one order for each receiver; "
-          + "a field named from, or declare link",
-        "overtaking on field, where the messages beat share one order, whoever sends them; "
-          + "a field named to, or declare link",
-      ])
-
-    struct Anonymous: NetworkMessage { var text: String }
-    #expect(try omissions(Holder(field: [Network<2, Anonymous>(.fifo)]))[0].contains("field, where all messages share"))
-    #expect(try omissions(Holder(field: Network<2, Anonymous>?.none))[0].contains("field if it is .fifo, where"))
-    #expect(try omissions(Holder(field: [Network<2, Anonymous>(.unordered)])).isEmpty)
-    #expect(try omissions(Holder(field: Network<2, Letter>(.fifo))).isEmpty)
   }
 
   // MARK: What earlier releases stored

@@ -68,7 +68,7 @@ import Testing
   @Test func largeSetsHaveOneImage() { #expect(image(Set(0..<300)) == image(Set((0..<300).reversed()))) }
 
   @Test func otherStandardTypesAreRebuilt() {
-    #expect(rebuilt(Data(0..<100).dropFirst()) == Data(1..<100))
+    #expect(rebuilt(Data(0..<100).dropLast()) == Data(0..<99))
     #expect(rebuilt([1, 2, 3].dropFirst()) == [2, 3])
     #expect(rebuilt(["é" as Character, "\0"]) == ["é", "\0"])
     #expect(rebuilt([Date(timeIntervalSince1970: 0.5)]) == [Date(timeIntervalSince1970: 0.5)])

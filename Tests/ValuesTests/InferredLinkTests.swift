@@ -93,8 +93,8 @@ import Testing
   enum Answer { case atOnce, later, never }
 
   /// Client 0 sends two different requests, once the clock has reached `start`.
-  private func exchange(server: Int, _ answer: Answer, start: Int = 0) throws -> Report {
-    try report(
+  private func exchange(server: Int, _ answer: Answer, start: Int = 0) throws -> CheckResult {
+    try check(
       Machine(Exchange()) {
         Action("tick") { s in
           s.clock < start
@@ -120,45 +120,73 @@ import Testing
           s.pending -= 1
           s.network.send(Letter(from: server, to: 0, text: "ok"))
         }
-      }.lowered())
+      })
   }
 
-  @Test(arguments: [Answer.atOnce, .later]) func aRequestAndItsReplyOnOneLinkGetAWarning(answer: Answer) throws {
+  @Test(arguments: [Answer.atOnce, .later, .never]) func messagesBetweenEqualNumbersNeedALink(answer: Answer) throws {
     let shared = try exchange(server: 0, answer)
-    let warning = try #require(shared.published["links"].array.first?["warning"].string)
-    #expect(
-      warning.hasPrefix(
-        #"(from: 0, to: 0, text: "get") and its answer (from: 0, to: 0, text: "ok") share a link"#))
-    #expect(shared.remarks(.plain).contains(warning))
-    #expect(Report(shared.json)?.facts.links == shared.facts.links)
-    #expect(try exchange(server: 1, answer).facts.links.map(\.warning) == [nil])
-  }
-
-  @Test func requestsWithoutRepliesGetNoWarning() throws {
-    #expect(try exchange(server: 0, .never).facts.links.map(\.warning) == [nil])
+    #expect(shared.verdict == .specificationError && shared.fault?.place == "State.network")
+    #expect(shared.fault?.trace?.steps.map(\.title) == ["Initial state", "get", "put"])
+    #expect(shared.fault?.fault.message.contains("`from` and `to` can be the same number") == true)
+    #expect(try exchange(server: 1, answer).holds)
   }
 
   @Test func aSharedLinkIsFoundAfterManySteps() throws {
-    #expect(try exchange(server: 0, .atOnce, start: 100).facts.links.warnings.count == 1)
+    #expect(try exchange(server: 0, .atOnce, start: 5_000).fault?.trace?.steps.count == 5_003)
   }
 
-  @Test func theTypesOfTheAddressesDecideWhetherALinkIsShared() throws {
-    typealias Client = ID<Clients, 1>
-    typealias Server = ID<Servers, 1>
-    enum Typed: NetworkMessage { case ask(from: Client, to: Server), tell(from: Server, to: Client) }
-    enum Mailed: NetworkMessage { case ask(to: String), tell(to: String) }
+  /// Sends the messages in one step, on a network that may get its transport in the same step.
+  private func post<Message: NetworkMessage>(
+    _ messages: Message..., startingAs transport: Transport = .fifo, isFIFO: Bool = true
+  ) throws -> CheckResult {
+    try check(
+      Machine(Holder(field: Network<2, Message>(transport))) {
+        Action("send") { s in
+          s.field.isEmpty
+        } then: { s in
+          if isFIFO && !transport.isFIFO { s.field = Network(.fifo) }
+          for message in messages { s.field.send(message) }
+        }
+      })
+  }
 
-    func warnings<Message: NetworkMessage>(_ request: Message, _ reply: Message) throws -> Int {
-      var network = Network<2, Message>(.fifo)
-      network.send(request)
-      let machine = Machine(Holder(field: network)) {
-        Action("answer", receiving: \.field) { s, _ in s.field.send(reply) }
-      }
-      return try report(machine.lowered()).facts.links.warnings.count
+  @Test func onlyDifferentMessagesOnAnUncertainLinkAreRefused() throws {
+    struct Renamed: NetworkMessage { var sender: Int, receiver: Int }
+    enum Mailed: NetworkMessage { case ask(to: String), tell(to: String), beat(from: Int) }
+
+    let renamed = try post(Renamed(sender: 0, receiver: 1), Renamed(sender: 0, receiver: 2))
+    #expect(
+      renamed.fault?.fault.message
+        == "(sender: 0, receiver: 2) cannot overtake (sender: 0, receiver: 1), but only because messages that lack "
+        + "`from` or `to` share a link. If the real system has one queue for all messages, add `var link: Int { 0 }` to "
+        + "Renamed. Otherwise add the fields `from` and `to`, or let `link` number the connections")
+    #expect(try post(Renamed(sender: 0, receiver: 1), Renamed(sender: 0, receiver: 1)).holds)
+    #expect(try post(Mailed.ask(to: "a"), .tell(to: "a")).verdict == .specificationError)
+    #expect(try post(Mailed.ask(to: "a"), .tell(to: "b")).holds)
+    #expect(try post(Mailed.beat(from: 0), .beat(from: 1)).verdict == .specificationError)
+    #expect(try post(Mailed.beat(from: 0), .beat(from: 1), startingAs: .unordered, isFIFO: false).holds)
+    #expect(try post(Mailed.beat(from: 0), .beat(from: 1), startingAs: .unordered).verdict == .specificationError)
+  }
+
+  @Test func identitiesAndDeclaredLinksAreCertain() throws {
+    struct Typed: NetworkMessage { var from: Member, to: Member, number: Int }
+    struct Declared: NetworkMessage {
+      var number: Int
+      var link: Int { 0 }
     }
-    #expect(try warnings(Typed.ask(from: 0, to: 0), .tell(from: 0, to: 0)) == 0)
-    #expect(try warnings(Mailed.ask(to: "a"), .tell(to: "a")) == 1)
-    #expect(try warnings(Mailed.ask(to: "a"), .tell(to: "b")) == 0)
+    #expect(try post(Typed(from: 0, to: 0, number: 1), Typed(from: 0, to: 0, number: 2)).holds)
+    #expect(try post(Declared(number: 1), Declared(number: 2)).holds)
+  }
+
+  @Test func aProofNeedsCertainLinks() throws {
+    struct Typed: NetworkMessage { var from: Member, to: Member }
+    func system<Field>(_ field: Field) throws -> TransitionSystem {
+      try Machine(Holder(field: field)) { Action("idle") { _ in } }.lowered()
+    }
+    let error = #expect(throws: SpecificationError.self) { try system(Network<2, Letter>(.fifo)).requireCertainLinks() }
+    #expect(error?.description.hasPrefix("State.field: a proof needs to know which messages keep their order") == true)
+    try system(Network<2, Typed>(.fifo)).requireCertainLinks()
+    try system(Network<2, Letter>(.unordered)).requireCertainLinks()
   }
 
   // MARK: Overtaking

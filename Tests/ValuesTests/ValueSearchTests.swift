@@ -160,14 +160,21 @@ import Testing
     #expect(try check(machine).distinctStates == 2)
   }
 
-  @Test func everyFieldWithResetIndicesIsListed() throws {
-    struct State {
-      var head: ArraySlice<Int> = [1]
-      var tail: ArraySlice<Int> = [2]
-      var rests: [Substring] = ["a"]
+  @Test func aSliceWhoseIndicesWouldRestartIsRefused() throws {
+    func result<Field>(_ first: Field, _ next: @escaping (Field) -> Field) throws -> CheckResult {
+      try check(Machine(Holder(field: first)) { Action("drop") { s in s.field = next(s.field) } })
     }
-    let remarks = try check(Machine(State()) { Action("stay") { _ in } }).remarks
-    #expect(remarks.map { $0.text.split(separator: " ")[2] } == ["head", "tail", "rests"])
+    #expect(
+      try result([1, 2] as ArraySlice<Int>) { $0.dropFirst() }.fault?.fault.message
+        == "the ArraySlice whose indices start at 1 cannot be stored, because a state keeps only its elements; "
+        + "store `ArraySlice(Array(slice))`, and keep the offset in a field of its own if you need it")
+    #expect(
+      try result(["ab"] as [Substring]) { [$0[0].dropFirst()] }.fault?.fault.message
+        .hasPrefix("a Substring that is part of a longer string cannot be stored") == true)
+
+    #expect(try result([1, 2] as ArraySlice<Int>) { $0.dropLast() }.distinctStates == 3)
+    #expect(try result([1, 2] as ArraySlice<Int>) { ArraySlice(Array($0.dropFirst())) }.distinctStates == 3)
+    #expect(try result("ab" as Substring) { String($0.dropFirst())[...] }.distinctStates == 3)
   }
 
   @Test(.needs(.fullSize)) func anErasedGhostArrayCanBeIndexed() throws {

@@ -16,9 +16,9 @@ extension Checker {
     // A search with any number of messages loses, duplicates and reorders all of them.
     if audit.networks.isEmpty || options.anyMessages { return try search() }
 
-    let (found, hasSeen) =
-      audit.withInferredLinks.isEmpty ? (try search(), false) : try SelfLinkWatch.shared.run(search)
-    var result = found
+    var (result, events) = try NetworkWatch.run(search)
+    // Other ranks, or the run that wrote the checkpoint, may have sent such a message.
+    if !isWatched { events.insert(.selfLink) }
     let restsOnAllStates =
       result.holds
       || result.verdict == .violated && result.violated.allSatisfy { $0.kind == .sometimes || $0.kind == .possible }
@@ -28,7 +28,7 @@ extension Checker {
       audit.missingFault(in: state, budget: budget) ?? audit.sharedLink(in: state)
     }
     guard
-      audit.needsSearch(from: system.initialStates, budget: budget, hasSelfLinks: hasSeen || !isWatched)
+      audit.needsSearch(from: system.initialStates, budget: budget, after: events)
         || system.initialStates.contains(where: { finding(in: $0) != nil })
     else { return result }
 
@@ -50,7 +50,8 @@ extension Checker {
     } else {
       result.stopReason = audited.stopReason
       let text =
-        "the search for messages that share a link by accident did not finish; declare `var link: Int` to skip it"
+        "a second search, which tests the links and transports of the networks, did not finish; "
+        + "to skip it, declare `var link: Int` in each message type, and a `losing:` action for each network"
       result.remarks.append((system.actions[0].location, text))
       return result
     }

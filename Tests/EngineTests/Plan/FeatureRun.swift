@@ -62,7 +62,7 @@ struct FeatureRun: Hashable {
     let climbers = Climbers<Extra>(
       top: top, bug: bug, hasTemporalProperty: uses(.temporalProperties), hasQuantity: uses(.quantities),
       hasView: uses(.view))
-    var system = try climbers.lowered()
+    var system = try Model("", climbers).livenessWithinConstraint().lowered()
 
     if isPlain { system.reductions.erasure = nil }
     if uses(.symmetry) { system = try system.symmetric() }

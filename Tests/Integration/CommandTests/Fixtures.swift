@@ -275,6 +275,7 @@ extension Fixture {
             s.message = .from(0)
             s.log.truncate(after: 0)
           }
+          Action("Lose", losing: \\.links) { _, _ in false }
         }
 
         var properties: Properties<State> {

@@ -22,7 +22,7 @@ import Testing
           idle: violates "served" (as expected)
             8 distinct, 15 generated, depth 4, TIME, MEMORY
             in 2 states; shown by --model "idle"
-          nobody asks: holds
+          nobody asks: holds, for behaviours that stay within the state constraint
             1 distinct, 3 generated, depth 1, TIME, MEMORY
             "served" holds vacuously: its condition is never true
             "free" holds without any fairness
@@ -313,7 +313,7 @@ import Testing
         """)
   }
 
-  /// Behaviours that leave the constraint are ignored, with a remark. If none remains, nothing was checked.
+  /// A model can accept behaviours that leave the constraint. If no other behaviour remains, nothing was checked.
   @Test(.serialized, arguments: [("mayRest=true", true), ("mayRest=false", false), ("gap=7", true)])
   func behaviourWithinTheConstraint(constant: String, someStays: Bool) async throws {
     let workspace = try Workspace()
@@ -339,21 +339,32 @@ import Testing
         }
         func constraint(_ s: State) -> Bool { s.now < 9 && s.now != gap && (mayRest || !s.hasStopped) }
         func mayStop(_ s: State) -> Bool { true }
-        static var models: Models { Model("clock", Clock()) }
+        static var models: Models {
+          Model("clock", Clock()).livenessWithinConstraint()
+          Model("strict", Clock()).nightly()
+        }
       }
 
       """)
-    let outcome = try await workspace.run("clock.swift", "-D", constant)
+    let outcome = try await workspace.run("clock.swift", "--model", "clock", "-D", constant)
     let nothing = "\"stopped\", \"late\" were not checked: every fair behaviour leaves the state constraint\n"
     let remark =
       "behaviours that leave the state constraint were not checked, and could violate \"stopped\"\n"
     #expect(outcome.code == (someStays ? 0 : 20), "\(outcome.output)")
-    #expect(outcome.output.contains(": holds\n") == someStays)
+    #expect(outcome.output.contains(": holds, for behaviours that stay within the state constraint\n") == someStays)
     #expect(outcome.output.contains(remark) == someStays)
     #expect(outcome.output.contains(nothing) == !someStays)
-    let json = try await workspace.run("clock.swift", "-D", constant, "--json")
+    let json = try await workspace.run("clock.swift", "--model", "clock", "-D", constant, "--json")
     #expect(json.report?["verdict"] as? String == (someStays ? "holds" : "inconclusive"))
     #expect(json.report?["complete"] as? Bool == true)
+    #expect(json.report?["livenessWithinConstraint"] as? Bool == (someStays ? true : nil))
+
+    let strict = try await workspace.run("clock.swift", "--model", "strict", "-D", constant)
+    #expect(strict.code == 20)
+    #expect(
+      strict.output.contains("leaves the state constraint before it has satisfied \"stopped\""), "\(strict.output)")
+    #expect(
+      strict.output.contains("7. Tick\n") && strict.output.contains("add .livenessWithinConstraint() to the model"))
   }
 
   @Test(.serialized, arguments: [[], ["--strategy", "depth-first"], ["--lossy", "bitstate"]])

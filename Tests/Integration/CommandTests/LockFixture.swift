@@ -49,7 +49,7 @@ extension Fixture {
           Model("fair", Lock<2>()).fairness(.strong.each, of: "Grant")
           Model("overtaken", Lock<2>()).expects(.violates("served"))
           Model("idle", Lock<2>()).fairness(.none).expects(.violates("served"))
-          Model("nobody asks", Lock<2>(mayAsk: false))
+          Model("nobody asks", Lock<2>(mayAsk: false)).livenessWithinConstraint()
         }
       }
 

@@ -60,7 +60,7 @@ import Testing
         if twist == .nothing { Eventually("all vote") { s in s.round.min == 2 } }
       }
       static var models: Models {
-        for twist in Twist.allCases { Model("\\(twist)", Votes(twist: twist)) }
+        for twist in Twist.allCases { Model("\\(twist)", Votes(twist: twist)).livenessWithinConstraint() }
       }
     }
 

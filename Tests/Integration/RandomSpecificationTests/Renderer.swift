@@ -24,7 +24,8 @@ struct Renderer {
     }
     body.append("var initial: Initial<State> {")
     for state in specification.initial { body += initial(state) }
-    body += ["}", "var actions: Actions<State> {"] + specification.actions.flatMap(action) + ["}"]
+    body += ["}", "var actions: Actions<State> {"] + specification.actions.flatMap(action)
+    body += Self.idleFaults(for: body) + ["}"]
     if !specification.properties.isEmpty {
       body += ["var properties: Properties<State> {"] + specification.properties.flatMap(property) + ["}"]
     }
@@ -42,6 +43,15 @@ struct Renderer {
     body += ["static var models: Models {"] + specification.models.map(model) + ["}"]
     let parameters = specification.isGeneric ? "<let size: Int>" : ""
     return Self.indented(["struct \(specification.name)\(parameters): Specification {"] + declared + body + ["}"])
+  }
+
+  /// Faults that never happen. The interpreter loses and duplicates messages only in the specification's actions, and
+  /// distcheck refuses a transport that has no action for one of its faults.
+  private static func idleFaults(for text: [String]) -> [String] {
+    [(".losing", "loss"), (".duplicating", "duplication")].filter { flag, _ in text.contains { $0.contains(flag) } }.map
+    {
+      "Action(\"idle \($1)\", fault: .\($1)) { _ in false } then: { _ in }"
+    }
   }
 
   /// Returns the declarations of the types that `text` uses, directly or through other types.
@@ -134,6 +144,8 @@ struct Renderer {
       lines.append("switch self {")
       lines += links.enumerated().map { "case .k\($0): \($1)" }
       lines += ["}", "}"]
+    } else if payload.isMessage {
+      lines.append("var link: Int { 0 }")
     }
     return lines + ["}"]
   }
@@ -144,7 +156,7 @@ struct Renderer {
       + [structure.isMessage ? "NetworkMessage" : structure.isFinite ? "Finite" : "BitwiseCopyable"]
     var lines = ["struct \(type(.structure(number))): \(conformances.joined(separator: ", ")) {"]
     lines += structure.fields.enumerated().map { "var f\($0): \(type($1))" }
-    if let link = structure.link { lines.append("var link: Int { f\(link).ordinal }") }
+    if structure.isMessage { lines.append("var link: Int { \(structure.link.map { "f\($0).ordinal" } ?? "0") }") }
     if structure.isFinite { lines += finite(structure, number) }
     for index in used.sorted() where specification.functions[index].receiver == number {
       lines += function(specification.functions[index], index)
@@ -199,6 +211,7 @@ struct Renderer {
       + (model.isSymmetric ? ".symmetric()" : "")
       + (model.mayStopAnywhere ? ".mayStopAnywhere()" : "")
       + (model.fairness.map { ".fairness(\(fairness($0)))" } ?? "")
+      + (specification.constraint == nil ? "" : ".livenessWithinConstraint()")
   }
 
   /// A literal that omits its type name, because the nested types of a generic specification differ between sizes.

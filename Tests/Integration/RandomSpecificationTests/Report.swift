@@ -40,6 +40,7 @@ struct Report {
     depth = number("depth")
     outside = number("statesOutsideConstraint")
     for action in object["actions"] as? [[String: Any]] ?? [] {
+      if ["idle loss", "idle duplication"].contains(action["name"] as? String) { continue }
       enabled.append(action["enabled"] as? Int ?? -1)
       taken.append(action["taken"] as? Int ?? -1)
     }

@@ -38,6 +38,8 @@ struct Protocol4: Specification {
       s.f0[v3] = B0to15(6)
     }
     .fair(for: I0.self) { s, v3 in s.f1.contains(where: { v4 in (v4.f1 == v3) }) }
+    Action("idle loss", fault: .loss) { _ in false } then: { _ in }
+    Action("idle duplication", fault: .duplication) { _ in false } then: { _ in }
   }
   var properties: Properties<State> {
     Always("safety") { s in ((s.f0.min < B0to15(4)) || I0.Set.all.allSatisfy({ v5 in !s.f1.allSatisfy({ v6 in (v6.f0 || (v6.f1 == v5)) }) })) }
@@ -55,10 +57,10 @@ struct Protocol4: Specification {
     I0.self
   }
   static var models: Models {
-    Model("Protocol4", Protocol4()).checking("temporal_next", "temporal_release", "temporal_leadsTo").mayStopAnywhere()
-    Model("Protocol4 other fairness", Protocol4()).checking("temporal_next", "temporal_release", "temporal_leadsTo").mayStopAnywhere().fairness(.strong.each)
-    Model("Protocol4 symmetric", Protocol4()).checking("goal").symmetric().mayStopAnywhere()
-    Model("Protocol4 safety", Protocol4()).checking("safety", "goal").mayStopAnywhere()
+    Model("Protocol4", Protocol4()).checking("temporal_next", "temporal_release", "temporal_leadsTo").mayStopAnywhere().livenessWithinConstraint()
+    Model("Protocol4 other fairness", Protocol4()).checking("temporal_next", "temporal_release", "temporal_leadsTo").mayStopAnywhere().fairness(.strong.each).livenessWithinConstraint()
+    Model("Protocol4 symmetric", Protocol4()).checking("goal").symmetric().mayStopAnywhere().livenessWithinConstraint()
+    Model("Protocol4 safety", Protocol4()).checking("safety", "goal").mayStopAnywhere().livenessWithinConstraint()
   }
 }
 

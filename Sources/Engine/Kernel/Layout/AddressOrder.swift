@@ -27,7 +27,6 @@ package struct AddressOrder {
   /// The forms that have a receiver. All other messages have the key zero, as if they went to one mailbox.
   @usableFromInline let forms: UnsafeMutableBufferPointer<Form>
   @usableFromInline let wordCount: Int
-  @usableFromInline package let watch: SelfLinkWatch
 
   /// Returns nil if no message has a receiver.
   package init?(_ addresses: MessageAddresses) {
@@ -52,7 +51,6 @@ package struct AddressOrder {
         numberWords: hasNumbers ? (key.count - 1) / 2 : -1)
     }
     self.wordCount = wordCount
-    watch = .shared
     self.forms = .init(start: .copying(forms), count: forms.count)
   }
 

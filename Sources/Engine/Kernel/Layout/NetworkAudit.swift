@@ -22,7 +22,7 @@ package struct NetworkAudit {
 
   package var networks: [DeclaredNetwork] = []
   package var injectors: [Injector] = []
-  /// The networks that can be `.fifo`, and whose message type does not declare `link`.
+  /// The networks whose message type does not declare `link`.
   package var withInferredLinks: [DeclaredNetwork] = []
   /// Where the fields that contain the networks are declared, if that is known.
   package var locations: [String: SourceLocation] = [:]
@@ -94,6 +94,7 @@ package struct NetworkAudit {
   package func uncertainLinks(in states: [[UInt64]]) -> Finding? {
     let network = withInferredLinks.first {
       $0.keepsOrder(in: states) != false && ($0.lacksAddress || $0.hasNumbersAsAddresses)
+        && Packing.significantBits($0.list.element).contains { $0 != 0 }
     }
     return network.map {
       Finding(
@@ -104,16 +105,27 @@ package struct NetworkAudit {
 
   /// Whether a state that is not initial can have a finding.
   ///
-  /// - Parameter hasSelfLinks: Whether a step can send a message whose sender and receiver are the same number.
-  package func needsSearch(from states: [[UInt64]], budget: FaultBudget, hasSelfLinks: Bool) -> Bool {
-    let mayLackFault = [FaultKind.loss, .duplication].contains { fault in
-      budget.allows(fault) && !injectors.contains { $0.fault == fault && $0.offset == nil }
-    }
-    return mayLackFault && networks.contains { $0.keepsOrder(in: states) == nil }
-      || withInferredLinks.contains { network in
-        network.lacksAddress
-          || network.hasNumbersAsAddresses && (hasSelfLinks || states.contains(where: network.hasSelfLink))
+  /// - Parameter events: What the steps of the search have done, or may have done.
+  package func needsSearch(from states: [[UInt64]], budget: FaultBudget, after events: Set<NetworkWatch.Event>) -> Bool
+  {
+    for (fault, event) in [(FaultKind.loss, NetworkWatch.Event.losing), (.duplication, .duplicating)]
+    where budget.allows(fault) {
+      for network in networks {
+        // A network that no initial state has may be a copy of a constant, which no step creates.
+        guard events.contains(event) || network.keepsOrder(in: states) == nil else { continue }
+        let offset =
+          network.path == nil ? nil : states[0].withUnsafeBytes { network.lists($0.baseAddress!)[0] - $0.baseAddress! }
+        if !injectors.contains(where: { $0.fault == fault && ($0.offset == nil || $0.offset == offset) }) {
+          return true
+        }
       }
+    }
+
+    return withInferredLinks.contains { network in
+      guard events.contains(.fifo) || network.keepsOrder(in: states) != false else { return false }
+      return network.lacksAddress
+        || network.hasNumbersAsAddresses && (events.contains(.selfLink) || states.contains(where: network.hasSelfLink))
+    }
   }
 }
 

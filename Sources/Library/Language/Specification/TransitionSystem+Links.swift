@@ -10,7 +10,9 @@ extension TransitionSystem {
       // This registers the message type, for networks that come from a checkpoint and not from an initialiser.
       let hasAddresses = links.addressOrder() != nil
       let keepsOrder = network.keepsOrder(in: initialStates)
-      guard keepsOrder != false, network.list.capacity > 1, !links.declaresLink() else { continue }
+      guard network.list.capacity > 1, !links.declaresLink() else { continue }
+      networkAudit.withInferredLinks.append(network)
+      guard keepsOrder != false else { continue }
 
       let unused = UnusedLink(in: network.list.element, links.messageType)
       if let unused, unused.isOfMessage, keepsOrder == true, UnusedLink.isRefused {
@@ -25,7 +27,6 @@ extension TransitionSystem {
       }
 
       if hasAddresses { compatibility.addressedNetworks.append(network) }
-      networkAudit.withInferredLinks.append(network)
     }
   }
 }

@@ -36,6 +36,21 @@ extension Network {
   }
 }
 
+extension Transport {
+  /// Tells the `NetworkWatch` about a network that is being created.
+  @inlinable @inline(never)
+  func watch() { if let watch = NetworkWatch.running { note(in: watch) } }
+
+  @usableFromInline @inline(never)
+  func note(in watch: NetworkWatch) {
+    // A model may be set up again during its search, and its initial states have been examined already.
+    if ValueCache.current.acceptsConstants { return }
+    if isFIFO { watch.note(.fifo) }
+    if loses { watch.note(.losing) }
+    if duplicates { watch.note(.duplicating) }
+  }
+}
+
 /// Looks up the order of the addresses of a message type. This type is the key in the engine's table of types.
 @usableFromInline
 enum Addresses<Message: ValueMessage> {
@@ -55,15 +70,17 @@ enum Addresses<Message: ValueMessage> {
   @inlinable @inline(never)
   static func register() { _ = order }
 
-  /// Tells the `SelfLinkWatch` about a message that is being sent.
+  /// Tells the `NetworkWatch` about a message that is being sent.
   @inlinable @inline(never)
   static func watch(_ message: Message) {
-    guard let order, order.pointee.watch.isWaiting, order.pointee.hasNumbers else { return }
+    guard let watch = NetworkWatch.running, !watch.hasSeen(.selfLink), let order, order.pointee.hasNumbers else {
+      return
+    }
     let isToItself =
       _isPOD(Message.self) && !Message.holdsHandles
       ? withMemory(of: message) { order.pointee.isToSameNumber($0) }
       : withImage(of: message) { order.pointee.isToSameNumber($0) }
-    if isToItself { order.pointee.watch.note() }
+    if isToItself { watch.note(.selfLink) }
   }
 
   /// This is not inlined, because its size would stop whole effects from being inlined.

@@ -52,6 +52,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
     elements = Self.noMessages()
     markedTransport = MarkedTransport(transport)
     if transport.isFIFO { Addresses<Message>.register() }
+    if transport.isFIFO || transport.loses || transport.duplicates { transport.watch() }
   }
 
   /// The network's guarantees about order, loss and duplication.

@@ -36,7 +36,10 @@ struct Retry: Specification {
 /// Only the second initial state has a network that keeps the order of the pings.
 struct Pings: Specification {
   typealias Node = ID<Nodes, 2>
-  struct Ping: NetworkMessage { var from: Node }
+  struct Ping: NetworkMessage {
+    var from: Node
+    var link: Int { 0 }
+  }
   var first = Transport.unordered
   /// If not nil, the FIFO network starts with two pings, in the order that this flag selects, and no more are sent.
   var leaderIsFirst: Bool?

@@ -57,7 +57,7 @@ struct Workshop {
     }
     text = """
       struct Workshop\(seed): Specification {
-        enum Message: NetworkMessage { case note, reset, noise }
+        enum Message: NetworkMessage { case note, reset, noise; var link: Int { 0 } }
         struct Locals: Variables { var flag = false }
         struct State: Variables {
           \(fields.joined(separator: "\n"))

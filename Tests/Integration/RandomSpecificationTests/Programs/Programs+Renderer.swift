@@ -180,6 +180,10 @@ extension Programs {
       var lines = design.actions.map(action)
       if design.network != nil { lines.append("Action(\"lose\", losing: \\.network)") }
       if design.packets != nil { lines.append("Action(\"drop\", losing: \\.packets)") }
+      // The design may have no step that receives from a network, and so none that duplicates its messages.
+      if [design.network, design.packets].contains(where: { $0?.transport.duplicates == true }) {
+        lines.append("Action(\"idle duplication\", fault: .duplication) { _ in false } then: { _ in }")
+      }
       if design.features.contains(.clocks) { lines.append("Ticks(\\.near, \\.far, drift: \(design.drift))") }
       return lines
     }

@@ -51,7 +51,7 @@ extension Programs {
 
       typealias Small = Bounded<0, 2>
       enum Hue: Enumeration { case red, green, blue }
-      enum Note: NetworkMessage { case m0, m1(Small), m2(Small, Bool), m3(Small, Bool, Counter) }
+      enum Note: NetworkMessage { case m0, m1(Small), m2(Small, Bool), m3(Small, Bool, Counter); var link: Int { 0 } }
       func sum(_ a: Int, _ b: Int) -> Int { (a + b) % 3 }
       func same(_ a: Int, _ b: Int) -> Bool { a == b }
       func less(_ a: Int, _ b: Int) -> Bool { a < b }
