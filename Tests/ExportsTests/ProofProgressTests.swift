@@ -20,6 +20,23 @@ import Testing
       ])
   }
 
+  @Test func aProofThatLeavesOutStepsPassesOnlyIfTheModelAcceptsThat() {
+    var report: ProofReport = ProofReport(
+      specification: "Lock", model: "two", properties: [.init(name: "safe", isStrengthening: false, verdict: .proved)],
+      idleActions: [], steps: 2, questions: 4, seconds: 1)
+    var headline: String { report.text(.plain, isFull: false)[1] }
+    report.stopReason = "stopped by --timeout"
+    #expect(!report.isProved && report.text(.plain, isFull: false).contains("    use a longer --timeout"))
+
+    report.stopReason = nil
+    report.failures = ["Grant: count is above 1"]
+    #expect(!report.isProved && headline.hasPrefix("  two: inconclusive: a step may overflow or fail"))
+    report.reachedError = ProofReport.ReachedError(message: "Grant: count is above 1", token: nil)
+    #expect(!report.isProved && headline.hasPrefix("  two: a run reaches an evaluation error"))
+    report.acceptsEvaluationErrors = true
+    #expect(report.isProved && headline.hasSuffix("excluding steps that overflow or fail"))
+  }
+
   @Test func aLongProofLeadsWithItsClaimAndCountsItsLemmas() {
     let lemmas = (1...32).map { ProofReport.Property(name: "lemma \($0)", isStrengthening: true, verdict: .proved) }
     var report = ProofReport(

@@ -10,6 +10,7 @@ import TestSupport
 struct Lock: Specification {
   typealias Client = ID<Clients, 2>
   struct State: Variables { var holder: Client? }
+  var interchangeable: Interchangeable { Client.self }
 
   var actions: Actions<State> {
     Action("Take", for: Client.self) { s, _ in

@@ -1,7 +1,8 @@
-import DistCheckLogs
 import Foundation
 import TestSupport
 import Testing
+
+@testable import DistCheckLogs
 
 /// Reads the same three events in each supported log format.
 @Suite(.timed) struct LogFormTests {
@@ -120,6 +121,20 @@ import Testing
 
   @Test(.needs(.tool("xz", isMandatoryInCI: true), .tool("iconv", isMandatoryInCI: true)))
   func compressedByXz() throws { try expectUnpacked(from: "xz") }
+
+  @Test(.needs(.tool("zstd", isMandatoryInCI: true), .tool("gzip", isMandatoryInCI: true)))
+  func aSkippableFrameAndASecondCompression() async throws {
+    try workspace.write("plain", Self.objects.joined(separator: "\n") + "\n")
+    let script: String = #"{ printf '\120\052\115\030\0\0\0\0'; zstd -c plain; } > skips && gzip -c skips > twice"#
+    _ = try await Outcome.of(URL(filePath: "/bin/sh"), ["-c", script], in: workspace.folder)
+    for name in ["skips", "twice"] {
+      #expect(try read(Data(contentsOf: workspace.folder.appending(path: name))).events == Self.expected)
+    }
+  }
+
+  @Test(arguments: 1...9) func everyLevelOfBzip2(level: Int) {
+    #expect(Decompression.program(for: Array("BZh\(level)1A".utf8)) == "bzip2")
+  }
 
   private func expectUnpacked(from program: String) throws {
     // The log is larger than a pipe's buffer, so reading and writing have to alternate.

@@ -40,9 +40,10 @@ import Testing
     #expect(report.verdict == .inconclusive && report.stopReason?.hasPrefix("a reply omits row[") == true)
   }
 
-  @Test func aThinDriverReportsOnlyTheRowsThatChange() throws {
+  @Test func aThinDriverHasToSayThatItReportsOnlyChanges() throws {
     let steps: [Driver.Reply] = [0, 1].map { ["action": "Set", "args": [$0]] }
     let report = try run(TableDriver(losesRows: true, more: ["steps": steps]))
-    #expect(report.agrees && report.notes.contains { $0.contains("assumed to be unchanged") })
+    #expect(report.verdict == .inconclusive && report.stopReason?.hasPrefix("a reply omits row[") == true)
+    #expect(try run(TableDriver(losesRows: true, more: ["steps": steps, "partial": true])).agrees)
   }
 }

@@ -44,6 +44,32 @@ import Testing
     #expect(try verify(log, readsSpanEvents: true).verdict == .rejected)
   }
 
+  @Test(arguments: [#""droppedEventsCount":N,"#, #""dropped_events_count":"N","#, #""droppedAttributesCount":N,"#])
+  func whatTheSDKHasDroppedIsAGap(field: String) throws {
+    for (second, verdict) in [("Give", VerificationReport.Verdict.accepted), ("Take", .rejected)] {
+      func log(dropping count: Int) -> String {
+        batch("a", [1: "Take", 2: second], more: field.replacing("N", with: "\(count)"))
+      }
+      let report: VerificationReport = try verify(log(dropping: 40))
+      #expect(report.verdict == .inconclusive && report.hasNote("OpenTelemetry has dropped 40 "))
+      #expect(try verify(log(dropping: 40), allowing: [.missingLines]).verdict == verdict)
+      #expect(try verify(log(dropping: 0)).verdict == verdict)
+    }
+  }
+
+  @Test(arguments: ["step=Take, client=a, retried", "step=Take, client=a, took 3 ms", #"step="Take", client=a,"#])
+  func aCommaBeforeAWordIsNoPartOfAValue(line: String) throws {
+    #expect(try verify(line + "\nstep=Give, client=a\n").verdict == .accepted)
+  }
+
+  /// The first is the header of a ZIP archive, and the second is UTF-16.
+  @Test(arguments: ["PK\u{3}\u{4}\u{14}\0\0", "s\0t\0e\0p\0"]) func binaryDataIsNoLog(data: String) throws {
+    let log: String = "step=Take client=a\nstep=Give client=a\n"
+    #expect { try verify("data " + data + "\n" + log) } throws: { "\($0)".contains("the file is not text") }
+    let report: VerificationReport = try verify(log + data + "\n" + log)
+    #expect(report.verdict == .inconclusive && report.hasNote("a:3: the line contains bytes that are not text"))
+  }
+
   @Test func commasMaySeparatePairs() throws {
     #expect(try verify("step=Take, client=a\nclient=a, step=Give\n").verdict == .accepted)
     #expect(try verify("step=Take, client=a\nclient=b, step=Give\n").verdict == .rejected)

@@ -13,6 +13,7 @@ import Testing
     typealias Node = ID<Nodes, 4>
     struct State: Variables { var count = Node.Map<UInt8>(0) }
     var actions: Actions<State> { Action("Count", for: Node.self) { s, n in s.count[n] += 1 } }
+    var interchangeable: Interchangeable { Node.self }
   }
 
   private struct Mapping: LogMapping {

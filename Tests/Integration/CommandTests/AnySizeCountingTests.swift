@@ -48,7 +48,7 @@ import Testing
           return total == nodes
         }
       }
-      static var models: Models { Model("two", Purse<2>()) }
+      static var models: Models { Model("two", Purse<2>()).acceptingEvaluationErrors() }
     }
     """#
 
@@ -124,7 +124,7 @@ import Testing
           Inductive("news") { s in s.owners == [0] && s.news.allSatisfy { $0.to != 0 } }
         }
       }
-      static var models: Models { Model("two", Ledger<2>()) }
+      static var models: Models { Model("two", Ledger<2>()).acceptingEvaluationErrors() }
     }
     """#
 

@@ -97,7 +97,7 @@ import Testing
         }
         if variant == 8 { Lemmas { Always("odd") { _ in n < 2 || Bounded<2, n>.min == 2 } } }
       }
-      static var models: Models { Model("two", Copy<2>()).mayStopAnywhere(); Model("proof", Copy<2>()).onlyProved() }
+      static var models: Models { Model("two", Copy<2>()).acceptingEvaluationErrors().mayStopAnywhere(); Model("proof", Copy<2>()).acceptingEvaluationErrors().onlyProved() }
     }
     """#
 
@@ -194,7 +194,7 @@ import Testing
         Always("one vote") { s in s.yes.isDisjoint(with: s.no) && s.yes.union(s.no).isSubset(of: s.voted) }
         if variant > 0 { Always("one winner") { s in s.yes.count < variant || s.no.count < variant } }
       }
-      static var models: Models { Model("two", Votes<2>()) }
+      static var models: Models { Model("two", Votes<2>()).acceptingEvaluationErrors() }
     }
     """#
 

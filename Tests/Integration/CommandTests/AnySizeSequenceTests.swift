@@ -62,7 +62,7 @@ import Testing
         Always("filtered") { s in s.sent.filter { $0.term > 0 }.count == s.sent.count { $0.term > 0 } }
         Always("reduced") { s in s.up.reduce(into: Node.Set()) { $0.insert($1) } == s.up && s.up.reduce(0) { n, _ in n + 1 } == s.up.count }
       }
-      static var models: Models { Model("two", Terms<2>()).faults([.crash: 1]) }
+      static var models: Models { Model("two", Terms<2>()).acceptingEvaluationErrors().faults([.crash: 1]) }
     }
     """#
 

@@ -78,7 +78,7 @@ import Testing
         var properties: Properties<State> {
           \(properties.joined(separator: "\n"))
         }
-        static var models: Models { Model("two", Spellings<2>()) }
+        static var models: Models { Model("two", Spellings<2>()).acceptingEvaluationErrors() }
       }
       """)
     return try await workspace.shell(#""$distcheck" prove spellings.swift --any-size --no-inference \#(options)"#)

@@ -109,12 +109,17 @@ import Testing
 
   @Test func silenceIsNoAgreement() async throws { #expect(try await drive("reply = {}").code == 65) }
 
+  @Test func aDriverThatStopsSendingItsStateIsInconclusive() async throws {
+    let (code, report) = try await drive("if action == 'Release': reply = {}")
+    #expect(code == 20 && report["stopReason"].string?.contains("which earlier replies had") == true, "\(report)")
+  }
+
   @Test func aWeakGuardIsFound() async throws {
     #expect(try await drive("if not action: reply['refuses'] = ['Grant']").report["finding"]["kind"] == "forbidden")
   }
 
   @Test func hiddenStepsExplainAReply() async throws {
-    let expiry = "if action == 'Ask': s['holder'] = None\nif action == 'Release': reply = {}"
+    let expiry = "if action == 'Ask': s['holder'] = None\nif action == 'Release': reply = {'partial': True}"
     #expect(try await drive(expiry).code == 12)
     #expect(try await drive(expiry, "--walks 5 --seed 1 --hidden Expire").code == 0)
   }

@@ -47,6 +47,25 @@ import Testing
     #expect(try contents("summary").hasPrefix("before\n### values.swift\n\n| property | result | 1 |\n"))
   }
 
+  // MARK: Earlier reports
+
+  /// The second run ends at a full device, at a usage error, or at an unknown option.
+  @Test(arguments: ["> /dev/full", "--timeout soon", "--no-such-option"])
+  func aRunThatEndsEarlyLeavesNoEarlierReport(ending: String) async throws {
+    let workspace: Workspace = try Workspace()
+    try workspace.write("run.edn", "{:type :invoke :f :read :process 0}\n{:type :ok :f :read :value nil :process 0}\n")
+    let command: String =
+      #""$distcheck" history run.edn --html a --junit=b --sarif c --markdown d --code-quality e --svg f"#
+    _ = try await workspace.shell(command)
+    #expect(workspace.names().count == 7)
+    #expect(try await workspace.shell("\(command) \(ending)").code != 0)
+    #expect(workspace.names() == ["run.edn"])
+
+    // An input that is mistaken for a report file stays.
+    #expect(try await workspace.run("history", "--junit", "run.edn").code == 64)
+    #expect(workspace.names() == ["run.edn"])
+  }
+
   // MARK: Unwritable paths
 
   /// Unwritable paths are reported before the search, and only regular files are overwritten.

@@ -82,6 +82,7 @@ import Testing
         Model("two", Seats<2>()).mayStopAnywhere()
         Model("four", Seats<4>()).mayStopAnywhere()
         Model("chosen", Seats<4>()).mayStopAnywhere().checking("at most three")
+        Model("accepting", Seats<4>()).mayStopAnywhere().acceptingEvaluationErrors()
       }
     }
     """#
@@ -143,10 +144,25 @@ import Testing
   // MARK: Reports
 
   @Test(arguments: ["--any-size", "--bound=1"]) func theHeadlineSaysIfStepsAreExcluded(option: String) async throws {
-    let excluding = try await prove(variant: 9, option)
+    let excluding = try await prove(variant: 9, option, "--model", "accepting")
     #expect(excluding.code == 0 && excluding.output.contains(Self.exclusion), "\(excluding)")
     #expect(excluding.output.contains("may overflow or fail: Admit"), "\(excluding)")
-    #expect(try report(await prove(variant: 9, option, "--json"))["excludesFailingSteps"] == true)
+  }
+
+  @Test(arguments: ["--any-size", "--bound=1"]) func aRunToAnErrorFailsTheProof(option: String) async throws {
+    let outcome: Outcome = try await prove(variant: 9, option, "--model", "four", "--json")
+    let json: JSON = try report(outcome)
+    #expect(outcome.code == 75 && json["proved"] == false && json["excludesFailingSteps"] == true, "\(outcome)")
+    #expect(json["reachedError"]["replay"].string?.contains("--replay") == true, "\(outcome)")
+  }
+
+  /// Two nodes cannot overflow the level, which only a search shows. Four nodes can.
+  @Test func anErrorThatCannotBeExcludedIsInconclusive() async throws {
+    let outcome: Outcome = try await prove(variant: 9, "--any-size")
+    #expect(outcome.code == 20 && outcome.output.contains("add .acceptingEvaluationErrors() to"), "\(outcome)")
+
+    let two: Outcome = try await prove(variant: 13, "--model", "two")
+    #expect(two.code == 0 && two.output.contains("a complete search shows that no step has"), "\(two)")
   }
 
   @Test(arguments: ["--any-size", "--bound=1"]) func aReportNamesWhatItLeavesOut(option: String) async throws {

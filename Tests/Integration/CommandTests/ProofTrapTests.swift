@@ -93,7 +93,7 @@ import Testing
         }
       }
       static var models: Models {
-        Model("traps", Traps<2>()).mayStopAnywhere()
+        Model("traps", Traps<2>()).mayStopAnywhere().acceptingEvaluationErrors()
         Model("lemma", Traps<2>(variant: .falseLemma)).mayStopAnywhere().checking("asked by nodes")
       }
     }

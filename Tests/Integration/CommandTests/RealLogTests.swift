@@ -36,6 +36,7 @@ import Testing
         Action("Lead", for: Node.self) { s, n in true } then: { s, n in s.leaders.insert(n) }
       }
       var properties: Properties<State> { Always("one leader") { s in s.leaders.count <= 1 } }
+      var interchangeable: Interchangeable { Node.self }
       static var models: Models { Model("m", Lock<2>()) }
     }
     """
@@ -195,10 +196,6 @@ import Testing
       (
         [#"Take a clock={"a":1,"z":1}"#], [#"Open b clock={"b":1}"#], 20,
         "they match no process in the log: z"
-      ),
-      (
-        ["Open 2"], ["Open 0"], 0,
-        #"Nodes is not declared interchangeable, and its names were numbered in order of appearance: "2" as 0"#
       ),
       (["Take a receives=x", "Give a sends=x"], ["Open b"], 65, "a:2: message x is sent here, but an earlier line"),
       (["Take a receives=x", "Give a sends=y"], ["Open b receives=y sends=x"], 65, "the events form a cycle"),

@@ -51,7 +51,7 @@ import Testing
       ("falseHelper", 0, ["{ s in s.n == s.m }", "\"wrong\": a run violates the property"]),
       ("set --no-inference", 0, ["proves \"ok\""]),
       (
-        "overflow --bound 2", 0, ["may overflow or fail: Overflow: x is above 3", "a run reaches an evaluation error"]
+        "overflow --bound 2", 75, ["may overflow or fail: Overflow: x is above 3", "a run reaches an evaluation error"]
       ),
       (
         "stray", 20,

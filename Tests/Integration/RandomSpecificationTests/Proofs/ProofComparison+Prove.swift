@@ -13,7 +13,7 @@ extension ProofComparison {
   }
 
   private mutating func mistakes(in outcome: Outcome, of specification: ProofSpecification) -> [(String, String)] {
-    guard [0, 12, 20].contains(outcome.code) else { return [("fails", Self.summary(of: outcome))] }
+    guard [0, 12, 20, 75].contains(outcome.code) else { return [("fails", Self.summary(of: outcome))] }
     guard let answer = Answer.all(in: outcome.output)[specification.model(.claims)], !answer.properties.isEmpty else {
       guard outcome.code == 20, Self.namesLine(outcome.errors) else {
         return [("no report and no line", Self.summary(of: outcome))]
