@@ -50,14 +50,14 @@ struct Holding: Specification {
 struct Retrying: Specification {
   struct State: Variables { var delays: [Int] = [] }
   var actions: Actions<State> { Action("Retry") { s in s.delays = [Int.random(in: 900...1100)] } }
-  static var models: Models { Model("jitter", Retrying()) }
+  static var models: Models { Model("jitter", Retrying()).mayStopAnywhere() }
 }
 
 struct Expiring: Specification {
   static let start = ContinuousClock.now
   struct State: Variables { var isExpired = false }
   var actions: Actions<State> { Action("Expire") { s in s.isExpired = .now > Self.start + .seconds(3_600) } }
-  static var models: Models { Model("deadline", Expiring()) }
+  static var models: Models { Model("deadline", Expiring()).mayStopAnywhere() }
 }
 
 struct Spawning: Specification {
@@ -72,13 +72,13 @@ struct Electing: Specification {
     var leader: Int? = nil
   }
   var actions: Actions<State> { Action("Elect") { s in s.leader = s.members.first } }
-  static var models: Models { Model("order", Electing()) }
+  static var models: Models { Model("order", Electing()).mayStopAnywhere() }
 }
 
 struct Sharding: Specification {
   struct State: Variables { var shard: Int = 0 }
   var actions: Actions<State> { Action("Route") { s in s.shard = "key".hashValue & 3 } }
-  static var models: Models { Model("hash", Sharding()) }
+  static var models: Models { Model("hash", Sharding()).mayStopAnywhere() }
 }
 
 nonisolated(unsafe) var isStarted: Bool = false
@@ -89,7 +89,7 @@ struct Starting: Specification {
     Action("Start") { _ in isStarted = true }
     Action("Use") { s in s.isEarly = !isStarted }
   }
-  static var models: Models { Model("global", Starting()) }
+  static var models: Models { Model("global", Starting()).mayStopAnywhere() }
 }
 
 struct Growing: Specification {

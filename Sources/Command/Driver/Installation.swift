@@ -53,7 +53,7 @@ package enum Installation {
 
 package enum Product {
   /// The version in the newest section of the changelog.
-  package static let version = "0.4.4"
+  package static let version = "0.4.5"
 
   /// The version, followed by the commit that `./install` built. The commit is included because any commit can be
   /// released.

@@ -38,6 +38,7 @@ import Testing
     (Use(name: "Draw", code: "if s.count > 9 && Bool.random() { s.isBad = true }"), "randomNumber"),
     (Use(name: "Seed", constants: "let seed = Int.random(in: 0...9)", code: "s.isBad = seed > 9"), "randomNumber"),
     (Use(name: "CDraw", code: "s.isBad = s.count > 9 && lrand48() == 0"), "externalCall"),
+    (Use(name: "User", code: "s.isBad = s.count > 9 && getuid() == 0"), "externalCall"),
     (Use(name: "Hash", code: "s.isBad = s.count.hashValue == 5"), "hashValue"),
     (Use(name: "Global", constants: counter, code: "Self.calls += 1; s.isBad = Self.calls > 1_000_000"), "variable"),
     (

@@ -47,6 +47,9 @@ final class CodeFunction: Hashable {
     return (named + silently + dispatched).withoutRepetitions
   }()
 
+  /// The types with method tables whose names occur in the function.
+  private(set) lazy var mentionedTypes: Set<Substring> = code.typesWithTables.filter(text.mentions)
+
   /// The names of the functions that this one calls, which is much less to read than its instructions.
   private(set) lazy var calleeNames: [Substring] =
     sequence(first: text) { $0.cut(at: "// function_ref ")?.after }.dropFirst().map { $0.before("\n") }

@@ -108,35 +108,25 @@ final class CodeReach {
   /// Adds the tables of the types that the code mentions, and all that they lead to.
   private func addTables() {
     var waiting = code.tables
-    var mentioning: [CodeFunction] = []
-    var isMentioned: (CompiledCode.MethodTable) -> Bool = { [specification] in $0.type == specification }
-    var checkedCount = 0
+    var mentioned: Set<Substring> = [specification]
     var ofModels: Set<CodeFunction> = []
-
     for (requirement, function) in code.tables.flatMap(\.methods) where Self.makesModels(requirement) {
       let makers = Self.closure(of: [function], \.references)
-      guard makers.contains(where: { $0.text.mentions(specification) }) else { continue }
-      ofModels.formUnion(add(makers))
+      if makers.contains(where: { $0.mentionedTypes.contains(specification) }) { ofModels.formUnion(add(makers)) }
     }
+    // A list of models may name other specifications, which have nothing to do with this one.
+    let specifications = code.tables.filter(\.isOfSpecification).map(\.type)
+    for function in ofModels { mentioned.formUnion(function.mentionedTypes.subtracting(specifications)) }
 
-    while true {
-      let found = waiting.filter(isMentioned)
-      waiting.removeAll(where: isMentioned)
+    while case let found = waiting.filter({ mentioned.contains($0.type) }), !found.isEmpty {
+      waiting.removeAll { mentioned.contains($0.type) }
       tables += found
       for table in found {
         let used = table.methods.filter { role(of: $0.requirement, in: table) != .none }
         let functions = Self.closure(of: used.map(\.function), \.references)
-        mentioning += add(functions) + functions.filter { ofModels.remove($0) != nil }
-      }
-
-      // A list of models may name other specifications, which have nothing to do with this one.
-      let fresh = Array(mentioning[checkedCount...])
-      let ofModels = checkedCount == 0 ? Array(ofModels) : []
-      guard !fresh.isEmpty else { return }
-      checkedCount = mentioning.count
-      isMentioned = { [code] table in
-        let isSpecification = code.tables.contains { $0.isOfSpecification && $0.type == table.type }
-        return (fresh + (isSpecification ? [] : ofModels)).contains { $0.text.mentions(table.type) }
+        for function in add(functions) + functions.filter({ ofModels.remove($0) != nil }) {
+          mentioned.formUnion(function.mentionedTypes)
+        }
       }
     }
   }

@@ -18,6 +18,7 @@ final class CompiledCode {
 
   private(set) var functions: [CodeFunction] = []
   private(set) var tables: [MethodTable] = []
+  private(set) lazy var typesWithTables: Set<Substring> = Set(tables.map(\.type))
   /// The protocols that the code declares itself.
   private(set) var protocols: Set<Substring> = []
   let importsPackage: Bool
