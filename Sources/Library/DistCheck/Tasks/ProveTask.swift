@@ -18,6 +18,11 @@ struct ProveTask: ModelTask {
     let whole = try strengthened.system()
     try requireConverted(whole)
     try whole.translatable(for: "prove")
+    if request.comparedStates == nil {
+      try target.requireFaultsOfTransports(in: whole)
+      // A proof for all sizes refuses every `.fifo` network, and says so.
+      if !request.onlySamples { try target.requireCertainLinks(in: whole) }
+    }
 
     let isStopped = channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     let start = ContinuousClock.now
