@@ -132,6 +132,11 @@ import Testing
     }
   }
 
+  @Test func namesInLatin1StayDifferent() throws {
+    let log: Data = try #require("event=mül n=1\nevent=mäl n=2\n".data(using: .isoLatin1))
+    #expect(try read(log).events == ["mül 1", "mäl 2"])
+  }
+
   @Test(arguments: 1...9) func everyLevelOfBzip2(level: Int) {
     #expect(Decompression.program(for: Array("BZh\(level)1A".utf8)) == "bzip2")
   }

@@ -293,7 +293,9 @@ public final class LogRecord {
 
   func string(_ token: JSONText.Token) -> String {
     let text = UnsafeRawBufferPointer(rebasing: bytes[Int(token.start)..<Int(token.end)])
-    return token.kind == .escapedString ? unescaped(text) : String(decoding: text, as: UTF8.self)
+    if token.kind == .escapedString { return unescaped(text) }
+    // Invalid UTF-8 is read as Latin-1, because replacement characters would make different names equal.
+    return String(validating: text, as: UTF8.self) ?? String(decoding: text.map(UInt16.init), as: UTF16.self)
   }
 
   /// The fingerprint of an integer or of a string without escapes. Other tokens have none.
