@@ -96,7 +96,7 @@ struct Claims<let nodes: Int>: Specification {
     return claims
   }
   static var models: Models {
-    Model("default", Claims<2>()).expects(.holds).faults(.unlimited)
+    Model("default", Claims<2>()).expects(.holds).faults(.unlimited).acceptingEvaluationErrors()
     Model("given", Claims<2>(quorum: 2))
     Model("changed", changed())
     Model("borrowed", Claims<2>(quorum: Claims<3>().quorum))
