@@ -127,7 +127,8 @@ struct AlternatingBit<let values: Int, let limit: Int>: Specification {
   func constraint(_ s: State) -> Bool { !s.msgQ.isFull && !s.ackQ.isFull }
 
   static var models: Models {
-    Model("two values", AlternatingBit<2, 3>()).expects(.holds, distinctStates: 240, generatedStates: 1_392, depth: 10)
+    Model("two values", AlternatingBit<2, 3>()).livenessWithinConstraint().expects(
+      .holds, distinctStates: 240, generatedStates: 1_392, depth: 10)
     Model("channel that loses all messages", AlternatingBit<2, 3>())
       .fairness(.weak, of: "RcvMsg")
       .expects(.violates("0 is received"))

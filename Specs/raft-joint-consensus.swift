@@ -138,7 +138,8 @@ struct RaftJointConsensus<let servers: Int>: Specification {
     Model("from three servers to two", RaftJointConsensus<3>(new: [1, 2], maxTerm: 3))
 
     Model(
-      "one of three stops", RaftJointConsensus<4>(new: [1, 2, 3], maxEntries: 5, failing: [1], electsRemoved: true))
+      "one of three stops", RaftJointConsensus<4>(new: [1, 2, 3], maxEntries: 5, failing: [1], electsRemoved: true)
+    ).livenessWithinConstraint()
     Model(
       "two of three stop", RaftJointConsensus<4>(new: [1, 2, 3], maxEntries: 5, failing: [1, 3], electsRemoved: true)
     ).expects(.violates("the change is completed"))

@@ -195,12 +195,13 @@ struct RaftMembership<let servers: Int>: Specification {
       Check("a leader with nothing to send is deposed too") { s in s.role[1] == .follower }
     }
 
-    Model("one of three stops", RaftMembership<3>(maxTerm: 2, failing: [0])).faults(.none)
+    Model("one of three stops", RaftMembership<3>(maxTerm: 2, failing: [0])).faults(.none).livenessWithinConstraint()
       .checking("the failing servers are removed", "the survivors complete every change")
     Model("two of three stop", RaftMembership<3>(maxTerm: 2, failing: [0, 1])).faults(.none)
       .refutes("the failing servers are removed")
     // A majority of four is three, so once a server has stopped, the new one has to acknowledge its own addition.
     Model("one of three is replaced", RaftMembership<4>(maxTerm: 2, failing: [0], joining: [3])).faults(.none)
+      .livenessWithinConstraint()
       .checking("the survivors complete every change", "election safety", "leader completeness", "state machine safety")
     Model("two of three cannot be replaced", RaftMembership<4>(maxTerm: 1, failing: [0, 1], joining: [3])).faults(.none)
       .refutes("the survivors complete every change")

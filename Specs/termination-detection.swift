@@ -84,6 +84,7 @@ struct TerminationDetection<let nodes: Int, let limit: Int>: Specification {
   }
 
   func constraint(_ s: State) -> Bool { s.pending.allSatisfy { $0 < .max } }
+  func mayStop(_ s: State) -> Bool { s.terminationDetected }
 
   static var models: Models {
     Model("four nodes", TerminationDetection<4, 4>())

@@ -86,8 +86,9 @@ extension RaftProtocol {
       .expects(.violates("leader completeness"))
 
     // Once timeouts stop competing, it takes one more term, plus one per restart. The constraint allows for these.
-    Model("timeouts stop competing", Raft<3>(maxTerm: 3, calmFrom: 2))
+    Model("timeouts stop competing", Raft<3>(maxTerm: 3, calmFrom: 2)).livenessWithinConstraint()
     Model("timeouts stop competing, a restart", Raft<3>(maxTerm: 4, maxRestarts: 1, calmFrom: 2, lemmasUpToTerm: 4))
+      .livenessWithinConstraint()
       .nightly()
     // With only weak fairness, every vote request can be lost.
     Model("messages lost for ever", Raft<3>(maxTerm: 3, calmFrom: 2))
@@ -95,7 +96,8 @@ extension RaftProtocol {
       .expects(.violates("a leader stays")).nightly()
 
     // A smaller version of "timeouts stop competing", for mutation testing.
-    Model("timeouts stop competing, no entries", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 2)).nightly()
+    Model("timeouts stop competing, no entries", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 2))
+      .livenessWithinConstraint().nightly()
 
     // These start before any election, and pair two entries with each of the other bounds. `.unordered` is lossless.
     Model("two entries, three terms", Raft<3>(maxTerm: 3, maxEntries: 2, transport: .unordered)).symmetric()
@@ -117,6 +119,7 @@ extension RaftProtocol {
     Model("two leaders, a third term", Raft<3>(maxTerm: 3, maxEntries: 2, beginsWithTwoLeaders: true))
     Model("two leaders, a restart", Raft<3>(maxEntries: 2, maxRestarts: 1, beginsWithTwoLeaders: true)).nightly()
     Model("two leaders, no more timeouts", Raft<3>(maxEntries: 2, calmFrom: 2, beginsWithTwoLeaders: true))
+      .livenessWithinConstraint()
     Model(
       "two leaders, a third term, reordered, a restart",
       Raft<3>(
@@ -161,6 +164,7 @@ extension RaftProtocol {
 
     // A three-server cluster tolerates one failure. Server 0 may stop while it is a follower, candidate or leader.
     Model("one of three stops", Raft<3>(maxTerm: 3, transport: .unordered.losing, calmFrom: 1, stopping: [0]))
+      .livenessWithinConstraint()
     Model("two of three stop", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 1, stopping: [0, 1]))
       .refutes("a leader stays")
 
