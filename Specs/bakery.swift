@@ -179,13 +179,14 @@ struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
   }
 
   static var models: Models {
-    Model("three processes", Bakery<3, 5>())
-    Model("reads that overlap writes", Bakery<2, 5>(isAtomic: false))
-    Model("three processes, reads that overlap writes", Bakery<3, 5>(isAtomic: false)).nightly()
+    Model("three processes", Bakery<3, 5>()).livenessWithinConstraint()
+    Model("reads that overlap writes", Bakery<2, 5>(isAtomic: false)).livenessWithinConstraint()
+    Model("three processes, reads that overlap writes", Bakery<3, 5>(isAtomic: false)).livenessWithinConstraint()
+      .nightly()
     // Both processes choose 1, because process 1 checks process 0 before process 0 has taken its number.
     Model("nobody waits for those who choose", Bakery<2, 5>(looksAtFlag: false)).expects(.violates("mutual exclusion"))
     Model("nothing decides between equal numbers", Bakery<2, 5>(breaksTies: false)).expects(.deadlocks)
-    Model("three processes, without the lemmas", Bakery<3, 3>())
+    Model("three processes, without the lemmas", Bakery<3, 3>()).livenessWithinConstraint()
       .checking("mutual exclusion", "whoever takes a number enters")
   }
 }

@@ -110,6 +110,9 @@ struct ByzantineBroadcast<let n: Int>: Specification {
     }
   }
 
+  /// If nobody has heard the sender, nothing has to happen.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("one of four is faulty", ByzantineBroadcast<4>())
       .expects(.holds, distinctStates: 14_424, generatedStates: 227_344, depth: 7)

@@ -132,6 +132,9 @@ struct CascadingFailure<let services: Int>: Specification {
     Sometimes("a breaker is open though the service is back") { s in !s.isLastHung && !s.open.isEmpty }
   }
 
+  /// A request that succeeds at once leaves no trace in the state.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("breakers", CascadingFailure<3>()).faults([.pause: 2])
     Model("breakers, four services", CascadingFailure<4>()).faults([.pause: 1])

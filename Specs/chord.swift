@@ -154,6 +154,9 @@ struct Chord<let nodes: Int>: Specification {
     EventuallyAlways("in the end the ring is ideal") { s in s == ideal(s.members) }
   }
 
+  /// Stabilisation changes nothing once the ring has settled.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("nobody fails", Chord<4>()).faults(.none)
       .expects(.holds, distinctStates: 503, generatedStates: 3_963, depth: 11)

@@ -125,13 +125,13 @@ struct CRDTCounter<let nodes: Int>: Specification {
   }
 
   static var models: Models {
-    Model("three nodes", CRDTCounter<3>()).expects(.holds, distinctStates: 25_000, depth: 16)
-    Model("counters that only grow", CRDTCounter<3>(reduces: false))
+    Model("three nodes", CRDTCounter<3>()).livenessWithinConstraint().expects(.holds, distinctStates: 25_000, depth: 16)
+    Model("counters that only grow", CRDTCounter<3>(reduces: false)).livenessWithinConstraint()
     // There is always an increment that some node has not heard of.
     Model("increments without end", CRDTCounter<3>(assumesEnd: false)).expects(.violates("convergence"))
     Model("no gossip", CRDTCounter<2>()).fairness(.none, of: "Gossip").expects(.violates("convergence"))
     // Gossip that changes nothing does not count as a step, so fairness of the action as a whole is enough.
-    Model("fair to nobody in particular", CRDTCounter<3>()).fairness(.weak, of: "Gossip")
+    Model("fair to nobody in particular", CRDTCounter<3>()).fairness(.weak, of: "Gossip").livenessWithinConstraint()
     // Gossip overwrites greater counts, so a node forgets its own increments.
     Model("the latest news", CRDTCounter<3>(keepsGreater: false))
       .expects(.violates("nobody knows more than the node itself"))

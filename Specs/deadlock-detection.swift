@@ -195,6 +195,9 @@ struct CentralDeadlockDetector<let processes: Int>: Specification {
     }
   }
 
+  /// The processes can block each other, and the detector then keeps collecting the same edges.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("graphs from different times", CentralDeadlockDetector<3>()).faults(.none)
       .expects(.violates("no phantom deadlocks"))

@@ -107,7 +107,7 @@ struct DiningPhilosophers<let count: Int>: Specification {
     // An unsuccessful check changes nothing, and no philosopher can keep taking other steps unless the neighbours move.
     Model("fair to nobody in particular", DiningPhilosophers<5>()).fairness(.weak.together("Philosopher"))
     // Everybody hands over the left fork, and then has a clean right one.
-    Model("round table", DiningPhilosophers<5>(startsUneven: false)).expects(.violates("0 does not starve"))
+    Model("round table", DiningPhilosophers<5>(startsUneven: false)).expects(.deadlocks)
     Model("forks stay clean", DiningPhilosophers<5>(eatingSoils: false)).expects(.violates("0 does not starve"))
     Model("one fork is enough", DiningPhilosophers<5>(needsBoth: false)).expects(.violates("exclusive access"))
     Model("four, from any placement", DiningPhilosophers<4>(startsAnyhow: true))

@@ -63,9 +63,9 @@ struct AntiEntropy<let sites: Int>: Specification {
       .expects(.holds, distinctStates: 27, generatedStates: 187, depth: 5)
 
     // No site contacts the new site. With push it receives no updates, and with pull its own updates never spread.
-    Model("push, and a site that nobody knows", AntiEntropy<3>(exchange: .push, known: [0, 1]))
+    Model("push, and a site that nobody knows", AntiEntropy<3>(exchange: .push, known: [0, 1])).mayStopAnywhere()
       .expects(.violates("every site has the latest update"))
-    Model("pull, and a site that nobody knows", AntiEntropy<3>(exchange: .pull, known: [0, 1]))
+    Model("pull, and a site that nobody knows", AntiEntropy<3>(exchange: .pull, known: [0, 1])).mayStopAnywhere()
       .expects(.violates("every site has the latest update"))
     Model("push-pull, and a site that nobody knows", AntiEntropy<3>(known: [0, 1]))
       .expects(.holds, distinctStates: 27, generatedStates: 133, depth: 5)

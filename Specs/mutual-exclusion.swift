@@ -133,7 +133,7 @@ struct LamportMutex<let processes: Int>: Specification {
       .refutes("mutual exclusion")
     Model("a process crashes", LamportMutex<2>()).faults([.crash: 1]).expects(.deadlocks)
 
-    Model("two processes", LamportMutex<2>()).faults(.none)
-    Model("three processes, low clocks", LamportMutex<3>(maxClock: 3)).faults(.none)
+    Model("two processes", LamportMutex<2>()).faults(.none).livenessWithinConstraint()
+    Model("three processes, low clocks", LamportMutex<3>(maxClock: 3)).faults(.none).livenessWithinConstraint()
   }
 }

@@ -83,6 +83,9 @@ struct MetastableFailure: Specification {
     Sometimes("answers are late") { s in s.late > 0 }
   }
 
+  /// A tick changes nothing while the server keeps up with the requests.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("no pause", MetastableFailure()).faults(.none).checking("in the end no answer is late")
     Model("a pause, retries keep the server overloaded", MetastableFailure()).faults([.pause: 1])

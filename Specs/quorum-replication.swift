@@ -147,6 +147,9 @@ struct QuorumReplication<let nodes: Int>: Specification {
     Sometimes("a read sees a write under way") { s in s.read > s.acknowledged }
   }
 
+  /// After the last write, a read changes nothing unless it repairs a replica.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("R = 2, W = 2", QuorumReplication<3>()).faults([.crash: 1])
       .expects(.holds, distinctStates: 715, generatedStates: 3_900, depth: 11)
