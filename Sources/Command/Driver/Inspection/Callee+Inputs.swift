@@ -106,7 +106,7 @@ extension Callee {
 
   /// These have no result that could differ between two calls with the same arguments.
   private static let pureFunctions: Set<Substring> = [
-    "_exit", "abort", "abs", "acos", "asin", "atan", "atan2", "atof", "atoi", "cbrt", "ceil", "cos", "cosh", "erf", "exit",
+    "_exit", "_swift_stdlib_gettid", "abort", "abs", "acos", "asin", "atan", "atan2", "atof", "atoi", "cbrt", "ceil", "cos", "cosh", "erf", "exit",
     "exp", "exp2", "expm1", "fabs", "floor", "fmax", "fmin", "fmod", "free", "htonl", "htons", "hypot", "isalnum", "isalpha",
     "isdigit", "isspace", "ldexp", "lgamma", "log", "log10", "log1p", "log2", "lround", "malloc", "memcmp", "memcpy",
     "memmove", "memset", "nanosleep", "ntohl", "ntohs", "pow", "rint", "round", "sin", "sinh", "sleep", "sqrt", "strcmp",

@@ -115,11 +115,15 @@ final class CodeReach {
       if makers.contains(where: { $0.mentionedTypes.contains(specification) }) { ofModels.formUnion(add(makers)) }
     }
     // A list of models may name other specifications, which have nothing to do with this one.
-    let specifications = code.tables.filter(\.isOfSpecification).map(\.type)
+    let specifications = Set(code.tables.filter(\.isOfSpecification).map(\.type))
     for function in ofModels { mentioned.formUnion(function.mentionedTypes.subtracting(specifications)) }
 
-    while case let found = waiting.filter({ mentioned.contains($0.type) }), !found.isEmpty {
-      waiting.removeAll { mentioned.contains($0.type) }
+    // Most specifications have a type called `State`.
+    func isMentioned(_ table: CompiledCode.MethodTable) -> Bool {
+      mentioned.contains(table.type) && (mentioned.contains(table.outermost) || !specifications.contains(table.outermost))
+    }
+    while case let found = waiting.filter(isMentioned), !found.isEmpty {
+      waiting.removeAll(where: isMentioned)
       tables += found
       for table in found {
         let used = table.methods.filter { role(of: $0.requirement, in: table) != .none }

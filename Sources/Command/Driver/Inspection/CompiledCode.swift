@@ -8,6 +8,8 @@ final class CompiledCode {
   struct MethodTable {
     /// The name of the type, without its enclosing types and its generic arguments.
     let type: Substring
+    /// The outermost type around it, or the type itself.
+    let outermost: Substring
     /// Empty for a class.
     let protocolName: Substring
     /// A requirement is written as `Sequence.makeIterator`, or as `Lease.end!getter`.
@@ -120,8 +122,11 @@ final class CompiledCode {
       let symbol = line.after(" : @$").before("\t").before(" ")
       return function("$" + symbol).map { (line.after("#").before(": "), $0) }
     }
+    // The first line for a class has only its own name.
+    let path = colon == nil ? methods.first { $0.0.includes(".deinit!") }?.0 ?? type : type
     return MethodTable(
       type: (type.pieces(".").last ?? type).before("<").unquoted[...],
+      outermost: (path.pieces(".").first ?? path).before("<").unquoted[...],
       protocolName: colon.flatMap { words[$0 + 1].pieces(".").last } ?? "", methods: methods)
   }
 }

@@ -38,13 +38,16 @@ struct HiddenInputSearch {
       let path = callee.owner.isEmpty ? "\(callee.member)" : "\(callee.owner).\(callee.member)"
       return source(input, named: input == .externalCall ? path : input == .variable ? "a \(callee.owner)" : nil, at: call)
     }
-    // The operations of an `Atomic` and key paths to `hashValue` are not calls.
+    // The operations of an `Atomic` or a `Mutex`, and key paths to `hashValue`, are not calls.
     let others = function.instructions.compactMap { instruction -> Source? in
       if instruction.opcode == "keypath" && instruction.text.includes("9hashValue") {
         return source(.hashValue, named: nil, at: instruction)
       }
-      let isAtomic = instruction.opcode == "builtin" && ["\"atomic", "\"cmpxchg"].contains(where: instruction.text.begins)
-      return isAtomic ? source(.variable, named: "an Atomic", at: instruction) : nil
+      guard instruction.opcode == "builtin", instruction.text.begins(with: "\"addressOfRawLayout") else { return nil }
+      // The lock of a `Mutex` is an `Atomic` too, but only the value behind it can affect a result.
+      let field = function.definition(of: instruction.operands[0])?.text.after("#") ?? ""
+      if field.begins(with: "_MutexHandle.") { return nil }
+      return source(.variable, named: field.begins(with: "Mutex.") ? "a Mutex" : "an Atomic", at: instruction)
     }
     return calls + others
   }
