@@ -35,7 +35,9 @@ extension SymmetryCheck {
 
       if count <= (self == .forNumbers ? 5 : 3) {
         return (1..<count).reduce([[]]) { shorter, second in
-          shorter + (0..<second).flatMap { first in shorter.map { $0 + [Exchange(kind: kind, first: first, second: second)] } }
+          shorter
+            + (0..<second).flatMap { first in shorter.map { $0 + [Exchange(kind: kind, first: first, second: second)] }
+            }
         }
       }
       let mirror = (0..<count / 2).map { Exchange(kind: kind, first: $0, second: count - 1 - $0) }

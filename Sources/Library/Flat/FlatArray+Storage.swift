@@ -125,7 +125,8 @@ extension FlatArray {
     // Versions are copied as bytes, so the element's references belong to an array of its own.
     let owner = Self(repeating: element, count: 1)
     let made = edited(at: position)
-    UnsafeMutableRawPointer(made.newBase + position).copyMemory(from: owner.newBase, byteCount: MemoryLayout<Element>.stride)
+    UnsafeMutableRawPointer(made.newBase + position).copyMemory(
+      from: owner.newBase, byteCount: MemoryLayout<Element>.stride)
     made.contents.pointee.count = Swift.max(count, position &+ 1)
     return made
   }

@@ -91,7 +91,9 @@ public struct FlatArray<Element>: RandomAccessCollection, MutableCollection, Fla
   }
 
   @inlinable @inline(__always)
-  public var _hasNoOrder: Bool { _slowPath(contents.pointee.flags & UInt8(CE_HAS_NO_ORDER) != 0) && ce_trusts_closures() }
+  public var _hasNoOrder: Bool {
+    _slowPath(contents.pointee.flags & UInt8(CE_HAS_NO_ORDER) != 0) && ce_trusts_closures()
+  }
 
   @inlinable @inline(__always)
   public func _passingOnOrder<Result>(to derived: FlatArray<Result>) -> FlatArray<Result> { derived.withoutOrder() }
@@ -140,7 +142,9 @@ extension FlatArray: RangeReplaceableCollection {
 
   /// Collects the results that are not nil. More than the expected number are appended one by one.
   @inlinable @inline(__always)
-  init<Source: IteratorProtocol>(expecting room: Int, from source: Source, _ transform: (Source.Element) throws -> Element?)
+  init<Source: IteratorProtocol>(
+    expecting room: Int, from source: Source, _ transform: (Source.Element) throws -> Element?
+  )
     rethrows
   {
     var iterator = source

@@ -39,7 +39,9 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
   }
 
   @inlinable public var endIndex: FlatIndex { FlatIndex(rank: count, of: count, in: entries.handle) }
-  @inlinable public func index(after index: FlatIndex) -> FlatIndex { index.next(in: entries.handle, Self.invalidIndex) }
+  @inlinable public func index(after index: FlatIndex) -> FlatIndex {
+    index.next(in: entries.handle, Self.invalidIndex)
+  }
 
   @inlinable
   public subscript(index: FlatIndex) -> Element { entries[index.position(in: entries.handle, Self.invalidIndex)] }

@@ -11,7 +11,9 @@ extension FlatSet {
 
   @inlinable @inline(__always)
   public mutating func formUnion(_ other: some Sequence<Element>) {
-    if let other = Self.cast(other), isMask && other.isMask { return self = Self(mask: handle.mask | other.handle.mask) }
+    if let other = Self.cast(other), isMask && other.isMask {
+      return self = Self(mask: handle.mask | other.handle.mask)
+    }
     _ = DistCheckFlat.allStored(of: other) { element in
       insert(element)
       return true
@@ -22,7 +24,8 @@ extension FlatSet {
   public mutating func subtract(_ other: some Sequence<Element>) {
     if let other = Self.cast(other), isMask || !list.isLarge || count < 4 &* other.count {
       Orders.current.pointee.removals &+= 1
-      return self = isMask && other.isMask ? Self(mask: handle.mask & ~other.handle.mask) : selecting(other, isIn: false)
+      return self =
+        isMask && other.isMask ? Self(mask: handle.mask & ~other.handle.mask) : selecting(other, isIn: false)
     }
     _ = DistCheckFlat.allStored(of: other) { element in
       remove(element)

@@ -64,7 +64,9 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
 
   @inlinable public var endIndex: FlatIndex { FlatIndex(rank: count, of: count, in: handle) }
   @inlinable public func index(after index: FlatIndex) -> FlatIndex { index.next(in: handle, Self.invalidIndex) }
-  @inlinable public subscript(index: FlatIndex) -> Element { element(at: index.position(in: handle, Self.invalidIndex)) }
+  @inlinable public subscript(index: FlatIndex) -> Element {
+    element(at: index.position(in: handle, Self.invalidIndex))
+  }
 
   @inlinable
   func element(at position: Int) -> Element {
@@ -132,7 +134,8 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   @inlinable
   public func firstIndex(of element: Element) -> FlatIndex? {
     let bit = Small.bit(of: element)
-    let position = !isMask ? position(of: element) : contains(element) ? (handle.mask & (bit &- 1)).nonzeroBitCount : nil
+    let position =
+      !isMask ? position(of: element) : contains(element) ? (handle.mask & (bit &- 1)).nonzeroBitCount : nil
     return position.map { FlatIndex(position: $0, of: count, in: handle) }
   }
 
@@ -218,7 +221,9 @@ extension FlatSet: Hashable {
   func hasSameElements(as other: Self) -> Bool { count == other.count && allStored(other.contains) }
 
   @inlinable
-  public func hash(into hasher: inout Hasher) { hasher.combine(IteratorSequence(Iterator(self)).reduce(0) { $0 ^ $1.hashValue }) }
+  public func hash(into hasher: inout Hasher) {
+    hasher.combine(IteratorSequence(Iterator(self)).reduce(0) { $0 ^ $1.hashValue })
+  }
 }
 
 extension FlatSet: Sendable where Element: Sendable {}

@@ -96,7 +96,9 @@ extension FlatTable {
 func allStored<Elements: Sequence>(of elements: Elements, _ holds: (Elements.Element) -> Bool) -> Bool
 where Elements.Element: Hashable {
   typealias Element = Elements.Element
-  if Elements.self == FlatSet<Element>.self { return unsafeBitCast(elements, to: FlatSet<Element>.self).allStored(holds) }
+  if Elements.self == FlatSet<Element>.self {
+    return unsafeBitCast(elements, to: FlatSet<Element>.self).allStored(holds)
+  }
   if Elements.self == FlatArray<Element>.self {
     return unsafeBitCast(elements, to: FlatArray<Element>.self).allStored(holds)
   }

@@ -90,7 +90,8 @@ public struct FlatIndex: Comparable, Hashable, Sendable {
 
   @inlinable
   init(position: Int, of count: Int, in handle: Handle) {
-    self.init(rank: Orders.rank(ofPosition: position, count: count, round: Orders.current.pointee.round), of: count, in: handle)
+    self.init(
+      rank: Orders.rank(ofPosition: position, count: count, round: Orders.current.pointee.round), of: count, in: handle)
   }
 
   /// The stored position of the element. Whether Swift accepts the index of a collection that has changed depends on the

@@ -176,10 +176,11 @@ import Testing
     try await expectSameResults(report, as: model)
   }
 
-  @Test(arguments: [
-    ("sum", nil), ("anyIdentity", nil), ("first", "iteration order"), ("stored", "iteration order"),
-    ("tie", "iteration order"), ("identity", "not symmetric"),
-  ], ["always", "never"])
+  @Test(
+    arguments: [
+      ("sum", nil), ("anyIdentity", nil), ("first", "iteration order"), ("stored", "iteration order"),
+      ("tie", "iteration order"), ("identity", "not symmetric"),
+    ], ["always", "never"])
   func aRareBranchOfAFrequentActionIsTested(branch: (model: String, error: String?), build: String) async throws {
     try await Self.compiled.value
     let outcome = try await Library.workspace.run("flat.swift", "--model", branch.model, "--optimize", build, "--json")

@@ -69,7 +69,8 @@ import Testing
     Use(name: "Printed", code: #"print("at \(Date()), \(Int.random(in: 0...9)), \(s.count.hashValue)")"#),
     Use(name: "Counted", constants: counter, code: "Self.calls += 1; if Self.calls % 1_000 == 0 { print(Self.calls) }"),
     Use(name: "Unchanged", constants: counter, code: "s.isBad = Self.calls > 0"),
-    Use(name: "Local", constants: "final class Box { var n = 0 }", code: "let box = Box(); box.n += 1; s.count += box.n"),
+    Use(
+      name: "Local", constants: "final class Box { var n = 0 }", code: "let box = Box(); box.n += 1; s.count += box.n"),
     Use(name: "Accepted", code: "s.isBad = time(nil) < 0", modifier: ".accepting(.realClock)"),
   ]
 
@@ -183,12 +184,14 @@ import Testing
   @Test func theReportNamesTheLineAndTheRemedy() async throws {
     let output = try await run("Hash").output
 
-    #expect(output.contains("inconclusive: the result can depend on a hash value (inputs.swift:\(try line(of: "== 5")))"))
+    #expect(
+      output.contains("inconclusive: the result can depend on a hash value (inputs.swift:\(try line(of: "== 5")))"))
     #expect(output.contains("add `.accepting(.fixedHashValues)` to the model"))
   }
 
   @Test(arguments: ["graph", "outcomes", "simulate"]) func otherCommandsStopToo(command: String) async throws {
-    let outcome = try await command == "simulate" ? run("Draw", command: command, "--walks", "3") : run("Draw", command: command)
+    let outcome =
+      try await command == "simulate" ? run("Draw", command: command, "--walks", "3") : run("Draw", command: command)
     #expect(outcome.code == 20 && outcome.output.contains("can depend on a random number"), "\(outcome)")
   }
 
@@ -201,7 +204,8 @@ import Testing
     let outcome = try await run("Expiry")
 
     #expect(outcome.code == 75)
-    #expect(outcome.output.contains(":\(try line(of: ".seconds(3_600)")): action Use: its result depends on the real clock"))
+    #expect(
+      outcome.output.contains(":\(try line(of: ".seconds(3_600)")): action Use: its result depends on the real clock"))
   }
 
   @Test(.needs(.linux)) func aStartingTimeIsAnAssumption() async throws {

@@ -167,7 +167,8 @@ package struct CacheEntry {
     if unlink(program.path) != 0 { rmdir(program.path) }
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
     let prefixes = [Self.notePrefix, Self.guardFilterPrefix, Self.reductionPrefix]
-    for name in names where [Self.modelsName, Self.factsName].contains(name) || prefixes.contains(where: name.hasPrefix) {
+    for name in names
+    where [Self.modelsName, Self.factsName].contains(name) || prefixes.contains(where: name.hasPrefix) {
       unlink(folder.appending(path: name).path)
     }
     rmdir(folder.path)

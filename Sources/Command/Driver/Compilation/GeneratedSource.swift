@@ -221,7 +221,8 @@ enum GeneratedSource {
         "\($0.type)\t\($0.name)\t\(variables.line(of: $0))\tCheckedSpecification/\(source.name)"
       }
     }
-    return statements + "; SpecificationProgram.declare(declarations: \(declarations.joined(separator: "\n").debugDescription))"
+    return statements
+      + "; SpecificationProgram.declare(declarations: \(declarations.joined(separator: "\n").debugDescription))"
   }
 
   /// Trace validation needs no models, because it uses the instance that the mapping names.

@@ -137,7 +137,9 @@ struct SpecificationCompiler: Sendable {
         _ = await early
       }
 
-      if build.kind != .ir && build.kind != .object { try CacheEntry.write(try await codeFacts(from: work), in: work.url) }
+      if build.kind != .ir && build.kind != .object {
+        try CacheEntry.write(try await codeFacts(from: work), in: work.url)
+      }
 
       if modules.areOutdated {
         throw CommandError(.inconclusive, "\(file.path): its package has changed during the run; run distcheck again")

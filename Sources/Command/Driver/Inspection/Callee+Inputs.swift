@@ -12,22 +12,28 @@ extension Callee {
     guard isForeign, !name.begins(with: "default argument "), !name.begins(with: "thunk for ") else { return nil }
     if readsClock { return .clock }
     if drawsRandomNumber { return .randomNumber }
-    if ["hashValue", "_hashValue", "_rawHashValue"].contains(member) || owner == "Hasher" && member.hasSuffix("finalize") {
+    if ["hashValue", "_hashValue", "_rawHashValue"].contains(member)
+      || owner == "Hasher" && member.hasSuffix("finalize")
+    {
       return .hashValue
     }
     if Self.sharedCells.contains(owner) && member != "init" && member != "__allocating_init" { return .variable }
     if isOfLibrary || onlyPrints { return nil }
 
-    let isAddress = name.includes("(bitPattern:)") && (signature.includes("Pointer") || signature.includes("ObjectIdentifier"))
+    let isAddress =
+      name.includes("(bitPattern:)") && (signature.includes("Pointer") || signature.includes("ObjectIdentifier"))
     if isAddress || readsEnvironment { return .externalCall }
-    guard isOfSystem, !Self.pureOwners.contains(owner), !(owner.isEmpty && Self.isPure(function: member)) else { return nil }
+    guard isOfSystem, !Self.pureOwners.contains(owner), !(owner.isEmpty && Self.isPure(function: member)) else {
+      return nil
+    }
     return trustsUnknown && !symbol.includes("Foundation") ? nil : .externalCall
   }
 
   /// Whether the function's arguments can have no effect on a result.
   var onlyPrints: Bool {
     guard owner.isEmpty else {
-      return owner == "Logger" || owner == "FileHandle" && ["write", "standardError", "standardOutput"].contains(member)
+      return owner == "Logger"
+        || owner == "FileHandle" && ["write", "standardError", "standardOutput"].contains(member)
     }
     return Self.printers.contains(member) && !name.includes("to:")
   }
@@ -42,7 +48,8 @@ extension Callee {
   private var readsClock: Bool {
     switch owner {
     case "": Self.clockFunctions.contains(member)
-    case "ContinuousClock", "SuspendingClock", "Clock", "DispatchTime", "DispatchWallTime": ["now", "measure"].contains(member)
+    case "ContinuousClock", "SuspendingClock", "Clock", "DispatchTime", "DispatchWallTime":
+      ["now", "measure"].contains(member)
     case "Date", "NSDate":
       name.hasSuffix("init()") || member == "now" || name.includes("SinceNow")
         || member == "timeIntervalSinceReferenceDate" && symbol.hasSuffix("Z")
@@ -51,7 +58,9 @@ extension Callee {
   }
 
   private var drawsRandomNumber: Bool {
-    if owner == "SystemRandomNumberGenerator" || ["UUID", "NSUUID"].contains(owner) && name.hasSuffix("init()") { return true }
+    if owner == "SystemRandomNumberGenerator" || ["UUID", "NSUUID"].contains(owner) && name.hasSuffix("init()") {
+      return true
+    }
     return !owner.isEmpty && !isOfLibrary && ["random", "randomElement", "shuffle", "shuffled"].contains(member)
       && !name.includes("using:")
   }
@@ -59,16 +68,19 @@ extension Callee {
   private var readsEnvironment: Bool {
     if owner.isEmpty { return Self.externalFunctions.contains(member) }
     return Self.externalOwners.contains(owner) || isOfSystem && member == "init" && name.includes("(contentsOf")
-      || owner == "ObjectIdentifier" && member.begins(with: "<") || owner == "Task" && ["init", "detached"].contains(member)
+      || owner == "ObjectIdentifier" && member.begins(with: "<")
+      || owner == "Task" && ["init", "detached"].contains(member)
   }
 
   private static func isPure(function: Substring) -> Bool {
-    pureFunctions.contains(function) || ["f", "l"].contains(function.last) && pureFunctions.contains(function.dropLast())
+    pureFunctions.contains(function)
+      || ["f", "l"].contains(function.last) && pureFunctions.contains(function.dropLast())
       || function.hasSuffix(" infix") || function.hasSuffix(" prefix")
   }
 
   private static let printers: Set<Substring> = [
-    "_assertionFailure", "_fatalErrorMessage", "NSLog", "debugPrint", "dump", "fflush", "fputs", "print", "putchar", "puts",
+    "_assertionFailure", "_fatalErrorMessage", "NSLog", "debugPrint", "dump", "fflush", "fputs", "print", "putchar",
+    "puts",
   ]
 
   private static let sharedCells: Set<Substring> = [
@@ -83,7 +95,8 @@ extension Callee {
 
   private static let externalFunctions: Set<Substring> = [
     "arc4random", "arc4random_buf", "arc4random_uniform", "drand48", "fgets", "fopen", "fread", "getchar", "getentropy",
-    "getenv", "getpid", "getppid", "getrandom", "getrusage", "lrand48", "mrand48", "open", "pthread_self", "rand", "random",
+    "getenv", "getpid", "getppid", "getrandom", "getrusage", "lrand48", "mrand48", "open", "pthread_self", "rand",
+    "random",
     "read", "readLine", "times",
   ]
 
@@ -94,22 +107,27 @@ extension Callee {
 
   private static let pureOwners: Set<Substring> = [
     "Array", "BidirectionalCollection", "BinaryFloatingPoint", "BinaryInteger", "CGFloat", "Calendar", "Character",
-    "CharacterSet", "Collection", "ComparisonResult", "ContiguousBytes", "Data", "DataProtocol", "Date", "DateComponents",
+    "CharacterSet", "Collection", "ComparisonResult", "ContiguousBytes", "Data", "DataProtocol", "Date",
+    "DateComponents",
     "DateFormatter", "DateInterval", "Decimal", "DispatchSemaphore", "DispatchTime", "DispatchTimeInterval", "Double",
     "Duration", "Error", "Float", "ISO8601DateFormatter", "IndexPath", "IndexSet", "Int", "JSONDecoder", "JSONEncoder",
     "JSONSerialization", "KeyPathComparator", "Locale", "LocalizedError", "Measurement", "MutableCollection",
     "MutableDataProtocol", "NSDecimalNumber", "NSLock", "NSLocking", "NSNumber", "NSRange", "NSRecursiveLock",
     "NSRegularExpression", "NSString", "NumberFormatter", "PropertyListDecoder", "PropertyListEncoder", "Range",
-    "RangeReplaceableCollection", "Sequence", "SortDescriptor", "String", "StringProtocol", "Substring", "TimeZone", "URL",
+    "RangeReplaceableCollection", "Sequence", "SortDescriptor", "String", "StringProtocol", "Substring", "TimeZone",
+    "URL",
     "URLComponents", "UUID",
   ]
 
   /// These have no result that could differ between two calls with the same arguments.
   private static let pureFunctions: Set<Substring> = [
-    "_exit", "_swift_stdlib_gettid", "abort", "abs", "acos", "asin", "atan", "atan2", "atof", "atoi", "cbrt", "ceil", "cos", "cosh", "erf", "exit",
-    "exp", "exp2", "expm1", "fabs", "floor", "fmax", "fmin", "fmod", "free", "htonl", "htons", "hypot", "isalnum", "isalpha",
+    "_exit", "_swift_stdlib_gettid", "abort", "abs", "acos", "asin", "atan", "atan2", "atof", "atoi", "cbrt", "ceil",
+    "cos", "cosh", "erf", "exit",
+    "exp", "exp2", "expm1", "fabs", "floor", "fmax", "fmin", "fmod", "free", "htonl", "htons", "hypot", "isalnum",
+    "isalpha",
     "isdigit", "isspace", "ldexp", "lgamma", "log", "log10", "log1p", "log2", "lround", "malloc", "memcmp", "memcpy",
-    "memmove", "memset", "nanosleep", "ntohl", "ntohs", "pow", "rint", "round", "sin", "sinh", "sleep", "sqrt", "strcmp",
+    "memmove", "memset", "nanosleep", "ntohl", "ntohs", "pow", "rint", "round", "sin", "sinh", "sleep", "sqrt",
+    "strcmp",
     "strlen", "strncmp", "tan", "tanh", "tgamma", "tolower", "toupper", "trunc", "usleep",
   ]
 }

@@ -4,7 +4,9 @@ import DistCheckSystem
 extension CodeFacts {
   /// The facts about each specification in the code.
   static func all(in code: CompiledCode) -> [CodeFacts] {
-    code.tables.filter(\.isOfSpecification).map(\.type).withoutRepetitions.map { CodeFacts(CodeReach(of: $0, in: code), $0) }
+    code.tables.filter(\.isOfSpecification).map(\.type).withoutRepetitions.map {
+      CodeFacts(CodeReach(of: $0, in: code), $0)
+    }
   }
 
   private init(_ reach: CodeReach, _ name: Substring) {
@@ -35,7 +37,9 @@ extension CodeFacts {
     let hasConstraint = entries.contains { $0.requirement.hasSuffix(".constraint") && !$0.function.references.isEmpty }
     identities = Self.sight(of: search, from: entries, reach, isAboutOutside: hasConstraint)
     // A constant that orders identities is found by its type.
-    if let walk = search.firstWalk(in: reach.declarations) { identities = Sight(at: identities?.location ?? walk.location) }
+    if let walk = search.firstWalk(in: reach.declarations) {
+      identities = Sight(at: identities?.location ?? walk.location)
+    }
     usesNumbersOfIdentities = search.usesNumbers
   }
 
@@ -46,7 +50,9 @@ extension CodeFacts {
   }
 
   /// - Parameter isAboutOutside: Whether a predicate makes all parts suspect.
-  private static func sight(of search: WalkSearch, from entries: [CodeReach.Entry], _ reach: CodeReach, isAboutOutside: Bool = false)
+  private static func sight(
+    of search: WalkSearch, from entries: [CodeReach.Entry], _ reach: CodeReach, isAboutOutside: Bool = false
+  )
     -> Sight?
   {
     guard let first = search.firstWalk(in: reach.reached(from: entries.map(\.function))) else { return nil }
@@ -55,11 +61,14 @@ extension CodeFacts {
       let member = entry.requirement.after(".")
       let use = entry.use.flatMap { $0.isCall ? $0 : nil }
       // These two predicates are always tested. Only proofs evaluate lemmas.
-      if member == "mayStop" || member == "constraint" && !isAboutOutside || use?.callee.member == "Inductive" { continue }
+      if member == "mayStop" || member == "constraint" && !isAboutOutside || use?.callee.member == "Inductive" {
+        continue
+      }
       // A closure that a step makes is a part of that step.
       if let maker = entry.use?.function, !reach.setup.contains(maker), reach.steps.contains(maker) { continue }
 
-      guard let use, use.callee.declaresAction || use.callee.declaresProperty && !isAboutOutside, let line = use.location
+      guard let use, use.callee.declaresAction || use.callee.declaresProperty && !isAboutOutside,
+        let line = use.location
       else { return Sight(at: first.location) }
       parts.append(line)
     }
@@ -69,7 +78,8 @@ extension CodeFacts {
   // MARK: Single calls
 
   private static let comparingMembers: Set<Substring> = [
-    "contains", "count", "formIntersection", "formSymmetricDifference", "formUnion", "insert", "intersection", "isDisjoint",
+    "contains", "count", "formIntersection", "formSymmetricDifference", "formUnion", "insert", "intersection",
+    "isDisjoint",
     "isStrictSubset", "isStrictSuperset", "isSubset", "isSuperset", "multiplicity", "remove", "subtract", "subtracting",
     "symmetricDifference", "union", "== infix",
   ]
@@ -80,12 +90,16 @@ extension CodeFacts {
     let types = call.substitutions.map(\.type)
     // Other operations walk a set visibly, whatever their closure does.
     let isOfCollection = ["Set", "Dictionary", "Sequence", "Collection", "Network"].contains(callee.owner)
-    if takesClosure && isOfCollection && !["forEach", "reduce"].contains(callee.member) && call.getsImpureClosure(in: reach) {
+    if takesClosure && isOfCollection && !["forEach", "reduce"].contains(callee.member)
+      && call.getsImpureClosure(in: reach)
+    {
       if callee.owner == "Network" { hasImpureMessagePredicate = true } else { hasImpureClosure = true }
     }
 
     let hasIndex = call.signature.includes(">.Index") && ["Set", "Dictionary"].contains(callee.owner)
-    if hasIndex || callee.member == "+ infix" && types.contains(where: { $0.includes("ArraySlice") }) { hasUnusualIndices = true }
+    if hasIndex || callee.member == "+ infix" && types.contains(where: { $0.includes("ArraySlice") }) {
+      hasUnusualIndices = true
+    }
 
     let compares = !takesClosure && !callee.name.includes(".getter") && Self.comparingMembers.contains(callee.member)
     guard ignoredEquality == nil, compares, ["Bag", "Network", "ValueSet"].contains(callee.owner),

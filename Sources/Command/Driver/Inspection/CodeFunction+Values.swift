@@ -34,7 +34,8 @@ extension CodeFunction {
 
   private static let projections: Set<Substring> = [
     "address_to_pointer", "begin_access", "destructure_tuple", "index_addr", "index_raw_pointer", "init_enum_data_addr",
-    "init_existential_addr", "moveonlywrapper_to_copyable_addr", "open_existential_addr", "project_box", "ref_tail_addr",
+    "init_existential_addr", "moveonlywrapper_to_copyable_addr", "open_existential_addr", "project_box",
+    "ref_tail_addr",
     "struct", "struct_element_addr", "struct_extract", "tuple_element_addr", "tuple_extract", "unchecked_addr_cast",
     "unchecked_inplace_enum_data_addr", "unchecked_ref_cast", "unchecked_take_enum_data_addr", "vector_base_addr",
   ]
@@ -46,11 +47,13 @@ extension CodeFunction {
       let symbol = instruction.text.after("@").before(" ")
       // The compiler writes `hashValue` for a type, but its result is a hash value like any other.
       let target = code.function(symbol).flatMap { $0.location == nil && $0.name.includes(".hashValue.") ? nil : $0 }
-      return Callee(name: instruction.comment, symbol: symbol, targets: target.map { [$0] } ?? [], isForeign: target == nil)
+      return Callee(
+        name: instruction.comment, symbol: symbol, targets: target.map { [$0] } ?? [], isForeign: target == nil)
     case "witness_method", "class_method", "super_method", "objc_method":
       let requirement = instruction.text.after(", #").before(" : ")
       let targets = code.implementations(of: requirement)
-      let isOwn = code.protocols.contains(requirement.before(".")) || instruction.opcode != "witness_method" && !targets.isEmpty
+      let isOwn =
+        code.protocols.contains(requirement.before(".")) || instruction.opcode != "witness_method" && !targets.isEmpty
       return Callee(name: requirement, symbol: "", targets: targets, isForeign: !isOwn)
     case "partial_apply":
       // A thunk only changes how the closure in its first argument is called.
@@ -64,8 +67,11 @@ extension CodeFunction {
   func finalUses(of value: Int, mayEscape: Bool = true) -> [(use: CodeInstruction, escapes: Bool)] {
     users(of: value).filter { !$0.isBookkeeping }.flatMap { use -> [(CodeInstruction, Bool)] in
       let isFirst = use.operands.first == value
-      let isWrapped = use.opcode == "partial_apply" && (isFirst || callee(use.operands[0]).name.begins(with: "thunk for "))
-      guard isWrapped || Self.conversions.contains(use.opcode) else { return [(use, mayEscape && !(use.isCall && isFirst))] }
+      let isWrapped =
+        use.opcode == "partial_apply" && (isFirst || callee(use.operands[0]).name.begins(with: "thunk for "))
+      guard isWrapped || Self.conversions.contains(use.opcode) else {
+        return [(use, mayEscape && !(use.isCall && isFirst))]
+      }
       guard isFirst || isWrapped, let result = use.results.first else { return [] }
 
       let stays = use.text.includes("[on_stack]") || use.text.includes(" to $@noescape")
@@ -130,7 +136,9 @@ extension CodeFunction {
     guard text.includes("begin_access"), marks.contains(where: text.includes) else { return [] }
 
     return instructions.compactMap { access in
-      guard access.opcode == "begin_access", case .variable(let variable) = root(of: access.operands[0]) else { return nil }
+      guard access.opcode == "begin_access", case .variable(let variable) = root(of: access.operands[0]) else {
+        return nil
+      }
       return (variable, access, access.text.begins(with: "[modify]"))
     }
   }

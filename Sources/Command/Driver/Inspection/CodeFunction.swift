@@ -42,7 +42,9 @@ final class CodeFunction: Hashable {
       sequence(first: text.after("\n")) { $0.cut(at: mark)?.after }.dropFirst()
     }
     let named = texts(after: " @$s").compactMap { code.function("$s" + $0.before(" ").before(",")) }
-    let silently = texts(after: "function_ref @").filter { !$0.begins(with: "$") }.compactMap { code.function($0.before(" ")) }
+    let silently = texts(after: "function_ref @").filter { !$0.begins(with: "$") }.compactMap {
+      code.function($0.before(" "))
+    }
     let dispatched = texts(after: "_method ").flatMap { code.implementations(of: $0.after(", #").before(" : ")) }
     return (named + silently + dispatched).withoutRepetitions
   }()
@@ -111,7 +113,8 @@ final class CodeFunction: Hashable {
       var found: [Int] = []
       var seen: Set<Int> = []
       func visit(_ block: Int) {
-        for next in blocks[block].instructions.last?.successors ?? [] where next != avoided && seen.insert(next).inserted {
+        for next in blocks[block].instructions.last?.successors ?? []
+        where next != avoided && seen.insert(next).inserted {
           found.append(next)
         }
       }
@@ -134,7 +137,8 @@ final class CodeFunction: Hashable {
 extension SourceLocation {
   /// The location in a line of SIL, without the folders of its file.
   init?(after line: Substring) {
-    guard let (path, rest) = line.after(", loc ").after("\"").cut(at: "\":"), let number = Int(rest.before(":")), number > 0
+    guard let (path, rest) = line.after(", loc ").after("\"").cut(at: "\":"), let number = Int(rest.before(":")),
+      number > 0
     else { return nil }
     self.init(file: String(path.split(separator: "/").last ?? path), line: number)
   }

@@ -77,7 +77,8 @@ final class CodeInstruction {
   /// What a call returns directly or through an address, and the arguments that it may change.
   private(set) lazy var effects: (hasResult: Bool, changed: [Int]) = {
     let words = signature.pieces(" ")
-    guard let arrow = words.firstIndex(of: "->"), arrow > 0, let parameters = words[arrow - 1].group("(")?.inside.pieces()
+    guard let arrow = words.firstIndex(of: "->"), arrow > 0,
+      let parameters = words[arrow - 1].group("(")?.inside.pieces()
     else { return (false, Array(arguments)) }
 
     let resultCount = max(0, arguments.count - parameters.count)

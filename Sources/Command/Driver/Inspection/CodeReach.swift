@@ -36,9 +36,13 @@ final class CodeReach {
     addTables()
 
     func roots(_ role: Role) -> [CodeFunction] {
-      tables.flatMap { table in table.methods.filter { self.role(of: $0.requirement, in: table) == role }.map(\.function) }
+      tables.flatMap { table in
+        table.methods.filter { self.role(of: $0.requirement, in: table) == role }.map(\.function)
+      }
     }
-    let models = code.tables.flatMap(\.methods).filter { Self.makesModels($0.requirement) && seen.contains($0.function) }
+    let models = code.tables.flatMap(\.methods).filter {
+      Self.makesModels($0.requirement) && seen.contains($0.function)
+    }
     descriptions = roots(.description)
 
     for table in tables {
@@ -102,7 +106,8 @@ final class CodeReach {
   }
 
   private static func makesModels(_ requirement: Substring) -> Bool {
-    ["ValueSpecification.models", "ValueLogMapping.specification", "ValueLogMapping.init"].contains(requirement.before("!"))
+    ["ValueSpecification.models", "ValueLogMapping.specification", "ValueLogMapping.init"].contains(
+      requirement.before("!"))
   }
 
   /// Adds the tables of the types that the code mentions, and all that they lead to.
@@ -120,7 +125,8 @@ final class CodeReach {
 
     // Most specifications have a type called `State`.
     func isMentioned(_ table: CompiledCode.MethodTable) -> Bool {
-      mentioned.contains(table.type) && (mentioned.contains(table.outermost) || !specifications.contains(table.outermost))
+      mentioned.contains(table.type)
+        && (mentioned.contains(table.outermost) || !specifications.contains(table.outermost))
     }
     while case let found = waiting.filter(isMentioned), !found.isEmpty {
       waiting.removeAll(where: isMentioned)
@@ -142,7 +148,9 @@ final class CodeReach {
   }
 
   private func addClosures(escapingFrom function: CodeFunction) {
-    guard ["partial_apply", "thin_to_thick_function", "= keypath ", "@convention(c)"].contains(where: function.text.includes)
+    guard
+      ["partial_apply", "thin_to_thick_function", "= keypath ", "@convention(c)"].contains(
+        where: function.text.includes)
     else { return }
 
     for reference in function.instructions {
@@ -154,7 +162,8 @@ final class CodeReach {
       let uses = function.finalUses(of: reference.results[0])
       if uses.allSatisfy(\.escapes) { escaping[function, default: []].insert(closure) }
       // The values of `Show` only appear in reports.
-      for (use, escapes) in uses where escapes && !(use.isCall && use.callee.isOfLibrary && use.callee.member == "Show") {
+      for (use, escapes) in uses where escapes && !(use.isCall && use.callee.isOfLibrary && use.callee.member == "Show")
+      {
         entries.append(Entry(function: closure, use: use))
       }
     }
@@ -180,7 +189,10 @@ extension CodeFunction {
 extension Callee {
   /// Whether a foreign function calls the `description` of its argument.
   static func makesText(named name: Substring) -> Bool {
-    ["appendInterpolation", "(describing:)", "(reflecting:)", "description.getter", "Description.getter", "terminator:to:)"]
-      .contains(where: name.includes)
+    [
+      "appendInterpolation", "(describing:)", "(reflecting:)", "description.getter", "Description.getter",
+      "terminator:to:)",
+    ]
+    .contains(where: name.includes)
   }
 }

@@ -41,7 +41,9 @@ final class CompiledCode {
     }
 
     tables = tableTexts.map(table)
-    for (requirement, function) in tables.flatMap(\.methods) { implementations[requirement, default: []].append(function) }
+    for (requirement, function) in tables.flatMap(\.methods) {
+      implementations[requirement, default: []].append(function)
+    }
   }
 
   func function(_ symbol: Substring) -> CodeFunction? { functionsBySymbol[symbol] }
@@ -80,7 +82,9 @@ final class CompiledCode {
         if line.begins(with: "sil ") {
           let function = CodeFunction(block, comment: comment ?? "", isImported: isImported, in: self)
           if function.isOwn(inModule: mark) { add(function) }
-        } else if line.begins(with: "sil_vtable") || line.begins(with: "sil_witness_table") && line.includes(" module \(module) ") {
+        } else if line.begins(with: "sil_vtable")
+          || line.begins(with: "sil_witness_table") && line.includes(" module \(module) ")
+        {
           tables.append(block)
         } else if !line.begins(with: "sil") {
           readDeclarations(block)
@@ -149,13 +153,16 @@ extension Substring {
     let name = String(name)
     var rest = self
     while !name.isEmpty, let (before, after) = rest.cut(at: name) {
-      if ![before.utf8.last, after.utf8.first].contains(where: { $0.map(Self.isOfIdentifier) ?? false }) { return true }
+      if ![before.utf8.last, after.utf8.first].contains(where: { $0.map(Self.isOfIdentifier) ?? false }) {
+        return true
+      }
       rest = after
     }
     return false
   }
 
   private static func isOfIdentifier(_ byte: UInt8) -> Bool {
-    byte >= 0x80 || byte == UInt8(ascii: "_") || byte &- UInt8(ascii: "0") < 10 || (byte | 0x20) &- UInt8(ascii: "a") < 26
+    byte >= 0x80 || byte == UInt8(ascii: "_") || byte &- UInt8(ascii: "0") < 10
+      || (byte | 0x20) &- UInt8(ascii: "a") < 26
   }
 }

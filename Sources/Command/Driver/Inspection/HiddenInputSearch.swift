@@ -12,7 +12,9 @@ struct HiddenInputSearch {
   func add(to facts: inout CodeFacts) {
     let inSteps = reach.steps.flatMap(sources)
     for (use, instruction) in inSteps + sourcesOfVariables + sourcesInSetup {
-      let isKnown = facts.hiddenInputs.contains { ($0.input, $0.name, $0.isImported) == (use.input, use.name, use.isImported) }
+      let isKnown = facts.hiddenInputs.contains {
+        ($0.input, $0.name, $0.isImported) == (use.input, use.name, use.isImported)
+      }
       if isKnown { continue }
       if influence.canAffectResult(instruction) {
         facts.hiddenInputs.append(use)
@@ -31,12 +33,15 @@ struct HiddenInputSearch {
   private func sources(in function: CodeFunction) -> [Source] {
     let calls = function.calls.compactMap { call -> Source? in
       let callee = call.callee
-      guard let input = callee.input(signature: call.signature, trustsUnknown: reach.code.importsPackage) else { return nil }
+      guard let input = callee.input(signature: call.signature, trustsUnknown: reach.code.importsPackage) else {
+        return nil
+      }
       // A lock inside imported code protects that code's own values as often as shared ones.
       if input == .variable && !isMadeInSetup(callee.owner) { return nil }
 
       let path = callee.owner.isEmpty ? "\(callee.member)" : "\(callee.owner).\(callee.member)"
-      return source(input, named: input == .externalCall ? path : input == .variable ? "a \(callee.owner)" : nil, at: call)
+      return source(
+        input, named: input == .externalCall ? path : input == .variable ? "a \(callee.owner)" : nil, at: call)
     }
     // The operations of an `Atomic` or a `Mutex`, and key paths to `hashValue`, are not calls.
     let others = function.instructions.compactMap { instruction -> Source? in
@@ -94,7 +99,8 @@ struct HiddenInputSearch {
   /// that is drawn at random makes the verdict a matter of luck, if a step or an initial state depends on it.
   private var sourcesInSetup: [Source] {
     let drawn = reach.setup.filter { !$0.isImported }.flatMap(sources).filter { use, call in
-      [.randomNumber, .hashValue].contains(use.input) || use.input == .externalCall && call.callee.member.includes("rand")
+      [.randomNumber, .hashValue].contains(use.input)
+        || use.input == .externalCall && call.callee.member.includes("rand")
     }
     return drawn.flatMap { use, instruction -> [Source] in
       guard let reads = reads(ofConstantWith: instruction) else { return [(use, instruction)] }

@@ -38,11 +38,14 @@ final class Influence {
     while !matters, let node = open.popLast() {
       switch node {
       case .value(let value, let function): for user in function.users(of: value) { affect(user, by: value) }
-      case .block(let block, let function): for instruction in function.blocks[block].instructions { control(instruction) }
+      case .block(let block, let function):
+        for instruction in function.blocks[block].instructions { control(instruction) }
       case .result(let function): follow(resultOf: function)
       case .output(let parameter, let function): follow(output: parameter, of: function)
       case .variable(let variable):
-        for (read, access, _) in reach.steps.flatMap(\.accesses) where read == variable { mark(access.results, in: access.function) }
+        for (read, access, _) in reach.steps.flatMap(\.accesses) where read == variable {
+          mark(access.results, in: access.function)
+        }
       }
     }
     return matters
@@ -124,7 +127,9 @@ final class Influence {
       return
     }
 
-    for target in callee.targets { mark(zip(call.arguments, target.parameters).filter { $0.0 == value }.map(\.1), in: target) }
+    for target in callee.targets {
+      mark(zip(call.arguments, target.parameters).filter { $0.0 == value }.map(\.1), in: target)
+    }
     if callee.name.isEmpty { matters = true }
     if callee.isForeign { passThrough(call) }
   }
@@ -133,7 +138,8 @@ final class Influence {
     let targets = closure.function.callee(closure.operands[0]).targets
     guard value != closure.operands[0], !targets.isEmpty else { return mark(closure.results, in: closure.function) }
     for target in targets {
-      mark(zip(closure.arguments.reversed(), target.parameters.reversed()).filter { $0.0 == value }.map(\.1), in: target)
+      mark(
+        zip(closure.arguments.reversed(), target.parameters.reversed()).filter { $0.0 == value }.map(\.1), in: target)
     }
   }
 
@@ -168,7 +174,9 @@ final class Influence {
   private func write(throughPointer value: Int, in function: CodeFunction) {
     guard let definition = function.definition(of: value) else { return matters = true }
     if definition.opcode == "address_to_pointer" { return write(to: definition.operands[0], in: function) }
-    guard ["enum", "struct", "integer_literal", "mark_dependence"].contains(definition.opcode) else { return matters = true }
+    guard ["enum", "struct", "integer_literal", "mark_dependence"].contains(definition.opcode) else {
+      return matters = true
+    }
     for operand in definition.operands.prefix(1) { write(throughPointer: operand, in: function) }
   }
 

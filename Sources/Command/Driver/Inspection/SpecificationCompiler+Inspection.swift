@@ -35,7 +35,9 @@ extension SpecificationCompiler {
 
     let facts = CodeFacts.all(in: code)
     // Without facts, a specification would only be watched while it runs.
-    if let missing = file.specifications.first(where: { wanted in !facts.contains { $0.specification == wanted.name[...].unquoted } }) {
+    if let missing = file.specifications.first(where: { wanted in
+      !facts.contains { $0.specification == wanted.name[...].unquoted }
+    }) {
       throw unreadable(": it has no specification \(missing.name)")
     }
     file.knownFacts.set(facts, for: inputsOfFacts)
@@ -49,7 +51,8 @@ extension SpecificationCompiler {
   private func unoptimizedSIL() async throws -> String {
     let work = try cache.workFolder()
     let texts = file.sources.map(\.source)
-    let main = try work.write(main(Build(.unoptimized)) + dialect.declarations(for: texts), to: GeneratedSource.mainName)
+    let main = try work.write(
+      main(Build(.unoptimized)) + dialect.declarations(for: texts), to: GeneratedSource.mainName)
     let paths = try zip(file.sources, texts).map { try work.write($1, to: $0.name) }
     let overlay = try overlayArguments(for: texts, at: paths, in: work)
     let flags = Build(.unoptimized).flags(in: dialect, mayOptimize: false)

@@ -37,16 +37,19 @@ final class WalkSearch {
 
   private func mayHaveWalk(_ function: CodeFunction) -> Bool {
     guard case .tables = subject else { return true }
-    return reach.code.importsPackage || ["Set<", "Dictionary<", "Foundation", "Interpolation", "(describing:)"].contains(where: function.text.includes)
+    return reach.code.importsPackage
+      || ["Set<", "Dictionary<", "Foundation", "Interpolation", "(describing:)"].contains(where: function.text.includes)
   }
 
   private func seesOrder(_ instruction: CodeInstruction) -> Bool {
     if instruction.opcode == "keypath" {
-      let isNumber = instruction.text.includes("id @$s17DistCheckLanguage2IDV") && hasIdentity(instruction.text, in: instruction)
+      let isNumber =
+        instruction.text.includes("id @$s17DistCheckLanguage2IDV") && hasIdentity(instruction.text, in: instruction)
       return noting(number: isNumber) || instruction.text.includes("5first") && holdsSubject(instruction.text)
     }
     if instruction.opcode.begins(with: "init_existential") {
-      return isOrdered(instruction.text.after(", $"), at: instruction) && influence.canAffectResult(instruction.originOfMemory)
+      return isOrdered(instruction.text.after(", $"), at: instruction)
+        && influence.canAffectResult(instruction.originOfMemory)
     }
     guard instruction.isCall, !instruction.callee.name.begins(with: "default argument ") else { return false }
 
@@ -76,13 +79,17 @@ final class WalkSearch {
   private func isOrdered(_ type: Substring, at instruction: CodeInstruction) -> Bool {
     let name = type.before("<").split(separator: ".").last ?? ""
     if type.begins(with: "@_opaqueReturnTypeOf") { return true }
-    guard case .identities = subject else { return Self.tables.contains(name) || type.begins(with: "[") && type.includes(" : ") }
+    guard case .identities = subject else {
+      return Self.tables.contains(name) || type.begins(with: "[") && type.includes(" : ")
+    }
     return Self.containers.contains(name) && hasIdentity(type, in: instruction)
   }
 
   private func holdsSubject(_ type: Substring) -> Bool {
     guard case .identities = subject else {
-      return reach.code.type(type) { $0.mentions("Set") || $0.mentions("Dictionary") || $0.includes(" : ") && $0.includes("[") }
+      return reach.code.type(type) {
+        $0.mentions("Set") || $0.mentions("Dictionary") || $0.includes(" : ") && $0.includes("[")
+      }
         || type == "Any" || type.includes("any ")
     }
     return reach.code.type(type, stores: namesIdentity) || type == "Any" || type.includes("any ")
@@ -112,7 +119,8 @@ final class WalkSearch {
       let isNeutral = ["count", "hash"].contains(callee.member) || callee.member.begins(with: "== ")
       return !isNeutral && hasIdentity("ID<\(types.first ?? "")>"[...], in: call)
     }
-    let isOrdinal = callee.member == "ordinal" || callee.name.includes("rdinal:)") || callee.name.begins(with: "Finite.init")
+    let isOrdinal =
+      callee.member == "ordinal" || callee.name.includes("rdinal:)") || callee.name.begins(with: "Finite.init")
     let isLiteral = callee.name.begins(with: "ExpressibleByIntegerLiteral.")
     return (isOrdinal || isLiteral) && types.contains { hasIdentity($0, in: call) }
   }
@@ -122,7 +130,9 @@ final class WalkSearch {
     let callee = call.callee
     guard callee.isForeign, !callee.isOfLibrary, !callee.onlyPrints else { return false }
     guard case .tables = subject else { return callee.owner.begins(with: "JSON") }
-    let isStandard = callee.symbol.isEmpty || ["$ss", "$sS", "swift_"].contains(where: callee.symbol.begins) || callee.name.begins(with: "thunk for ")
+    let isStandard =
+      callee.symbol.isEmpty || ["$ss", "$sS", "swift_"].contains(where: callee.symbol.begins)
+      || callee.name.begins(with: "thunk for ")
     return callee.owner.begins(with: "JSON") || callee.owner.begins(with: "PropertyList")
       || reach.code.importsPackage && !isStandard && !callee.isOfSystem
   }
@@ -142,14 +152,17 @@ final class WalkSearch {
   }
 
   private static let plainProtocols: Set<Substring> = [
-    "BitwiseCopyable", "Comparable", "Copyable", "Equatable", "Escapable", "Finite", "Hashable", "Sendable", "ValueVariables",
+    "BitwiseCopyable", "Comparable", "Copyable", "Equatable", "Escapable", "Finite", "Hashable", "Sendable",
+    "ValueVariables",
   ]
 
   /// The members whose results are the same in every order, unless they get a closure that changes something.
   private static let orderless: Set<Substring> = [
-    "allSatisfy", "broadcast", "capacity", "complement", "compactMapValues", "contains", "count", "crashed", "done", "entries",
+    "allSatisfy", "broadcast", "capacity", "complement", "compactMapValues", "contains", "count", "crashed", "done",
+    "entries",
     "formIntersection", "formSymmetricDifference", "formUnion", "insert", "intersection", "isConcurrent",
-    "isConsistentCut", "isDisjoint", "isEmpty", "isFull", "isMajority", "isQuorum", "isStrictSubset", "isStrictSuperset",
+    "isConsistentCut", "isDisjoint", "isEmpty", "isFull", "isMajority", "isQuorum", "isStrictSubset",
+    "isStrictSuperset",
     "isSubset", "isSuperset", "keys", "mapValues", "merge", "merging", "multiplicity", "next", "remove", "removeAll",
     "removeValue", "reserveCapacity", "send", "subscript", "subtract", "subtracting", "symmetricDifference", "tick",
     "transport", "union", "update", "updateValue", "values", "all", "allValues", "firstIndex", "index", "hash",
@@ -162,7 +175,9 @@ final class WalkSearch {
     let callee = call.callee
     let member = callee.member
     guard callee.isForeign, !call.getsImpureClosure(in: reach) else { return false }
-    if callee.declaresParameters || member.hasSuffix(" infix") && member != "+ infix" && member != "+= infix" { return true }
+    if callee.declaresParameters || member.hasSuffix(" infix") && member != "+ infix" && member != "+= infix" {
+      return true
+    }
 
     if member == "init" && callee.owner != "Array" {
       let isOrderless = Self.tables.contains(callee.owner) || Self.containers.contains(callee.owner)
@@ -172,15 +187,20 @@ final class WalkSearch {
       // Only a comparison of the user's own can call different values equal.
       return callee.name.hasSuffix("()") && !call.substitutions.contains { reach.hasOwn("Comparable", in: $0.type) }
     }
-    if member == "index" || member == "firstIndex" { return callee.name.includes("(forKey:)") || callee.name.includes("(of:)") }
+    if member == "index" || member == "firstIndex" {
+      return callee.name.includes("(forKey:)") || callee.name.includes("(of:)")
+    }
     if Self.orderless.contains(member) { return !(member == "subscript" && callee.owner == "AllValues") }
     guard Self.passing.contains(member) || member == "init" else { return false }
 
     let givesTable = Self.tables.contains(callee.owner) && ["filter", "subsets"].contains(member)
-    if givesTable || member == "filter" && ["Subset", "ValueSet"].contains(callee.owner) && !call.signature.includes("Array<") {
+    if givesTable
+      || member == "filter" && ["Subset", "ValueSet"].contains(callee.owner) && !call.signature.includes("Array<")
+    {
       return true
     }
-    let results = call.opcode == "apply" ? call.results : call.successors.prefix(1).flatMap { call.function.blocks[$0].parameters }
+    let results =
+      call.opcode == "apply" ? call.results : call.successors.prefix(1).flatMap { call.function.blocks[$0].parameters }
     return (results + call.effects.changed).allSatisfy { hidesOrder(of: $0, madeBy: call) }
   }
 
@@ -192,23 +212,35 @@ final class WalkSearch {
     return function.users(of: array).allSatisfy { use in
       if use === maker || use.isBookkeeping { return true }
       if use.opcode == "return" { return reach.listsChoices(function) }
-      if ["load", "move_value", "copy_value"].contains(use.opcode) { return hidesOrder(of: use.results[0], madeBy: use) }
+      if ["load", "move_value", "copy_value"].contains(use.opcode) {
+        return hidesOrder(of: use.results[0], madeBy: use)
+      }
       if let slot = use.destination {
         if case .parameter = function.root(of: slot) { return slot != array && reach.listsChoices(function) }
-        return slot != array && function.definition(of: slot)?.opcode == "alloc_stack" && hidesOrder(of: slot, madeBy: use)
+        return slot != array && function.definition(of: slot)?.opcode == "alloc_stack"
+          && hidesOrder(of: slot, madeBy: use)
       }
       // A method that is harmless for a set may still show or keep the order of an array.
       let member = use.isCall ? use.callee.member : ""
-      let keepsOrder = ["subscript", "firstIndex", "index", "insert", "send", "update", "updateValue", "merge", "merging"]
-      let isElement = member == "contains" && use.arguments.last != array || member == "init" && !use.callee.declaresParameters && !["Set", "Subset", "ValueSet", "Array"].contains(use.callee.owner) && !use.callee.name.includes("uniqueKeys")
-      return use.isCall && !keepsOrder.contains(String(member)) && !member.hasSuffix(" infix") && !isElement && hidesOrder(use)
+      let keepsOrder = [
+        "subscript", "firstIndex", "index", "insert", "send", "update", "updateValue", "merge", "merging",
+      ]
+      let isElement =
+        member == "contains" && use.arguments.last != array
+        || member == "init" && !use.callee.declaresParameters
+          && !["Set", "Subset", "ValueSet", "Array"].contains(use.callee.owner)
+          && !use.callee.name.includes("uniqueKeys")
+      return use.isCall && !keepsOrder.contains(String(member)) && !member.hasSuffix(" infix") && !isElement
+        && hidesOrder(use)
     }
   }
 }
 
 extension Callee {
   /// Whether the function takes collections as the values of parameters, which it tries in every order.
-  fileprivate var declaresParameters: Bool { declaresAction || isOfLibrary && owner.isEmpty && ["Line", "forAll", "forSome"].contains(member) }
+  fileprivate var declaresParameters: Bool {
+    declaresAction || isOfLibrary && owner.isEmpty && ["Line", "forAll", "forSome"].contains(member)
+  }
 
   var declaresAction: Bool { isOfLibrary && (owner == "Action" && member == "init" || owner.isEmpty && member == "On") }
 
@@ -234,14 +266,18 @@ extension CodeInstruction {
       let closures = function.callee(argument).targets
       // A closure that is passed on may be any of the user's.
       let isPassedOn = closures.isEmpty && function.parameter(argument, has: "@callee_")
-      return reach.reached(from: isPassedOn ? reach.closuresPassedToOwnCode : closures).contains(where: \.changesCaptures)
+      return reach.reached(from: isPassedOn ? reach.closuresPassedToOwnCode : closures).contains(
+        where: \.changesCaptures)
     }
   }
 }
 
 extension CodeFunction {
   fileprivate var changesCaptures: Bool {
-    if calleeNames.contains(where: { $0.begins(with: "Chance.") || $0.begins(with: "Me.") && !$0.includes(".getter") }) { return true }
+    if calleeNames.contains(where: { $0.begins(with: "Chance.") || $0.begins(with: "Me.") && !$0.includes(".getter") })
+    {
+      return true
+    }
     guard text.includes("begin_access [modify]") else { return false }
     return instructions.contains { access in
       guard access.opcode == "begin_access", access.text.begins(with: "[modify]") else { return false }
@@ -285,5 +321,7 @@ extension CodeReach {
     }?.type
   }
 
-  fileprivate func hasOwn(_ protocolName: Substring, in type: Substring) -> Bool { self.type(withOwn: protocolName, in: type) != nil }
+  fileprivate func hasOwn(_ protocolName: Substring, in type: Substring) -> Bool {
+    self.type(withOwn: protocolName, in: type) != nil
+  }
 }

@@ -144,8 +144,12 @@ struct BuildPlan {
       "-Xcc", "-Xfrontend", "-default-isolation", "-enable-experimental-feature", "-enable-upcoming-feature",
       "-module-cache-path", "-package-name", "-plugin-path", "-sdk", "-swift-version", "-target",
     ]
-    let prefixes = ["-D", "-cxx-interoperability-mode", "-enable-bare-slash-regex", "-enable-testing", "-parse-as-library"]
-    let singles = zip([""] + arguments, arguments).filter { !options.contains($0) && prefixes.contains(where: $1.hasPrefix) }
+    let prefixes = [
+      "-D", "-cxx-interoperability-mode", "-enable-bare-slash-regex", "-enable-testing", "-parse-as-library",
+    ]
+    let singles = zip([""] + arguments, arguments).filter {
+      !options.contains($0) && prefixes.contains(where: $1.hasPrefix)
+    }
     return ["-module-name", name] + importFlags(of: name) + singles.map(\.1).filter { $0 != "-D" }
       + (options + ["-D"]).flatMap { option in Self.values(of: option, in: arguments).flatMap { [option, $0] } }
   }

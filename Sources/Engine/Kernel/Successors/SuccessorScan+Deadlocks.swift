@@ -24,7 +24,9 @@ extension SuccessorScan {
 
   /// The first action, apart from crashes, that is enabled in a state.
   package func firstEnabledAction(in state: [UInt64]) -> ActionTable? {
-    system.actions.first { action in !action.isCrash && evaluating { action.firstEnabled(in: state, from: 0, .max) } >= 0 }
+    system.actions.first { action in
+      !action.isCrash && evaluating { action.firstEnabled(in: state, from: 0, .max) } >= 0
+    }
   }
 
   fileprivate func stepsToStandstill(from start: [UInt64]) -> [Path.Choice]? {

@@ -128,7 +128,7 @@ final class SampleChecks: WorkerFeature {
 
   func checkInitialSymmetry() {
     // The initial states need not be symmetric if the search starts from one given state.
-    if workspace.system.start == nil, 
+    if workspace.system.start == nil,
       let asymmetry = symmetryCheck?.asymmetryOfInitialStates() ?? suspectCheck?.asymmetryOfInitialStates()
     {
       let first = workspace.packing.pack(workspace.system.initialStates[0])

@@ -155,7 +155,9 @@ struct Program {
       guard world.sum(ce_interrupted() ? 1 : 0) == 0 else { break }
       ProgramNumbers.reset()
       do {
-        try AmbientReads.recording { () throws(Event.Failure) in try run(.check(search.subject, search.check), in: world) }
+        try AmbientReads.recording { () throws(Event.Failure) in
+          try run(.check(search.subject, search.check), in: world)
+        }
       } catch  where world.rank > 0 {
         Checker.decline(world, because: error.message + (error.fault ?? ""))
       } catch { channel.send(.failed(error)) }

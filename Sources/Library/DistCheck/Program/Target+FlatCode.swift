@@ -37,7 +37,8 @@ extension Target {
       throw .retry(.flatCodeHasFailed, because: "\(fault.place) copies too many elements in one step")
     }
     if let fault, fault.fault.signal?.kind == .undecidedIndex {
-      throw .retry(.flatCodeHasFailed, because: "\(fault.place) uses an index that only Swift's own collections can judge")
+      throw .retry(
+        .flatCodeHasFailed, because: "\(fault.place) uses an index that only Swift's own collections can judge")
     }
     if let objection = flatCode.objection { throw .retry(.flatCodeHasFailed, because: objection) }
   }

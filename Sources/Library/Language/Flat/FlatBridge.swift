@@ -110,7 +110,8 @@ struct FlatBridge {
   {
     func isSame(_ image: UnsafeRawPointer, _ known: Successors, round: Int) -> Bool {
       comparison.agrees(with: known.start, count: known.count) {
-        run(action.expand, image, $0, known.instances.lowerBound, known.instances.upperBound, round: round) == known.next
+        run(action.expand, image, $0, known.instances.lowerBound, known.instances.upperBound, round: round)
+          == known.next
       }
     }
 

@@ -72,7 +72,9 @@ package final class FlatCode {
       default: reference
       }
     }
-    func predicate<Result>(_ flat: @escaping (UnsafeRawPointer) -> Result, _ reference: @escaping (UnsafeRawPointer) -> Result)
+    func predicate<Result>(
+      _ flat: @escaping (UnsafeRawPointer) -> Result, _ reference: @escaping (UnsafeRawPointer) -> Result
+    )
       -> (UnsafeRawPointer) -> Result
     {
       { state in decided(by: { flat(state) }, or: { reference(state) }) }

@@ -34,7 +34,9 @@ enum FlatOrders {
   /// Ends the evaluation with an error unless each round gives the same result. The reference explains that error.
   @inline(never)
   static func confirm(_ isSame: (_ round: Int) -> Bool) {
-    if !rounds.allSatisfy(isSame) { evaluationFailure("its result depends on the iteration order of a Set or a Dictionary") }
+    if !rounds.allSatisfy(isSame) {
+      evaluationFailure("its result depends on the iteration order of a Set or a Dictionary")
+    }
   }
 
   @usableFromInline

@@ -141,7 +141,8 @@ final class HiddenInputCheck {
       let later = FixedClock.muchLater { digest.behaviour(in: entry.state).hashes }
       do { try compare(now, later, of: digest.parts, inState: index) } catch {
         var difference = error
-        difference.reason = "its result depends on the real clock; keep the time in the state, and advance it in an action"
+        difference.reason =
+          "its result depends on the real clock; keep the time in the state, and advance it in an action"
         difference.frames = AmbientReads.all.first { $0.input == .clock }?.frames ?? use.frames
         throw difference
       }
@@ -244,7 +245,9 @@ final class HiddenInputCheck {
           + "variables were not tested for dependence on iteration order",
         at: ProgramTraits.location(ofField: field, in: system.layout))
     } else if isSuspect && ProgramTraits.hasGlobals && !ProgramTraits.isAlone {
-      assume("global and static variables were not tested in other iteration orders, because the specification starts threads")
+      assume(
+        "global and static variables were not tested in other iteration orders, because the specification starts threads"
+      )
     }
   }
 }

@@ -27,7 +27,8 @@ package enum ImportedCode {
 
   /// Whether a frame of a stack trace is in a function of the modules.
   static func contains(frame: UInt64) -> Bool {
-    !modules.isEmpty && functions.contains { ce_offset_in_image($0.start) <= frame && frame < ce_offset_in_image($0.end) }
+    !modules.isEmpty
+      && functions.contains { ce_offset_in_image($0.start) <= frame && frame < ce_offset_in_image($0.end) }
   }
 
   /// The sorted addresses of the modules' functions. There are none if the executable's symbols cannot be read.

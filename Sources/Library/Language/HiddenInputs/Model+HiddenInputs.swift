@@ -116,7 +116,9 @@ extension TransitionSystem {
 
     var uses: [HiddenInputUse] = []
     for use in reachable + read where !accepts(use) {
-      if !uses.contains(where: { $0.input == use.input && (use.name == nil || $0.name == use.name) }) { uses.append(use) }
+      if !uses.contains(where: { $0.input == use.input && (use.name == nil || $0.name == use.name) }) {
+        uses.append(use)
+      }
     }
     return uses
   }

@@ -167,7 +167,8 @@ final class OrderCheck {
     // Flat code has found a difference in the state of a failure, perhaps in an order that a few rounds do not reach.
     let ownMinRounds =
       check.scope.isFailure
-      ? Self.maxRounds : reordering.controlsAllTables ? 1 : Unmeasured.rounds(inState: testedCount, isRare: entry.isRare)
+      ? Self.maxRounds
+      : reordering.controlsAllTables ? 1 : Unmeasured.rounds(inState: testedCount, isRare: entry.isRare)
     var coverage = OrderCoverage()
     var expected: [UInt64] = []
     var initializesTables = false

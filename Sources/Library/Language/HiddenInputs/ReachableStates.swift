@@ -36,7 +36,9 @@ final class ReachableStates {
     while next < states.count && !limit.isReached {
       let state = states.state(next)
       try body(state) { [self, next] in path(to: next) }
-      let steps = unlessFailing { [system] in evaluating { system.isWithinConstraint(state) } ? scan.steps(from: state) : [] }
+      let steps = unlessFailing { [system] in
+        evaluating { system.isWithinConstraint(state) } ? scan.steps(from: state) : []
+      }
       for step in steps ?? [] { add(step.target, from: next, by: step.choice) }
       next += 1
     }
