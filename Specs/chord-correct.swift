@@ -142,6 +142,9 @@ struct CorrectChord<let nodes: Int>: Specification {
     Sometimes("a first member has failed") { s in !s.members.contains(0) }
   }
 
+  /// Stabilisation changes nothing once the ring has settled.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("three principals stay", CorrectChord<5>())
       .expects(.holds, distinctStates: 10_986, generatedStates: 70_191, depth: 36)

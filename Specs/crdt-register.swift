@@ -96,6 +96,9 @@ struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: St
     }
   }
 
+  /// Merging changes nothing once all updates have arrived everywhere.
+  func mayStop(_ s: State) -> Bool { !s.canUpdate }
+
   static var models: Models {
     Model("LWW-Register", LWWRegister<3, 4>(checksValue: false))
       .expects(.holds, distinctStates: 10_632, generatedStates: 68_311, depth: 10)

@@ -87,6 +87,9 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
     }
   }
 
+  /// Merging changes nothing once all updates have arrived everywhere.
+  func mayStop(_ s: State) -> Bool { !s.canUpdate }
+
   static var models: Models {
     Model("OR-Set", ORSet<3, 4>(checksValue: false))
       .expects(.holds, distinctStates: 82_029, generatedStates: 532_315, depth: 11)

@@ -110,6 +110,9 @@ struct RaftElectionProof<let servers: Int, let maxTerm: Int>: Specification {
     Sometimes("two servers lead") { s in s.led.count { !$0.isEmpty } > 1 }
   }
 
+  /// The last term may end without a leader.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("two terms", RaftElectionProof<3, 2>()).expects(.holds)
     Model("forgotten vote", RaftElectionProof<3, 1>(persistsVote: false)).expects(.violates("election safety"))
