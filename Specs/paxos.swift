@@ -198,9 +198,6 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
       Eventually("in the end a value is chosen") { s in !chosen(s).isEmpty }
     }
   }
-
-  /// The last ballot may end without a decision, and sending a message again changes nothing.
-  func mayStop(_ s: State) -> Bool { true }
 }
 
 /// Paxos with a learner, which finds out the chosen value: Lamport, "Paxos Made Simple", 2001, section 2.3.
@@ -250,9 +247,6 @@ struct PaxosLearner<let acceptors: Int, let values: Int, let maxBallot: Int>: Sp
     Eventually("in the end a value is learned") { s in s.learned != nil }
     Lemmas { sanityChecks }
   }
-
-  /// The last ballot may end without a decision, and sending a message again changes nothing.
-  func mayStop(_ s: State) -> Bool { true }
 }
 
 extension Specification {

@@ -354,6 +354,9 @@ struct RaftDisk<let servers: Int>: Specification {
     }
   }
 
+  /// In the last term, nothing may be left to do but a restart that changes nothing.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     // These models allow any number of crashes.
     Model("one term", RaftDisk<3>(maxTerm: 1)).symmetric()

@@ -261,6 +261,9 @@ struct RaftReads<let servers: Int>: Specification {
     }
   }
 
+  /// Applying entries changes nothing once a server has caught up.
+  func mayStop(_ s: State) -> Bool { true }
+
   static var models: Models {
     Model("read index", RaftReads<3>()).symmetric()
     Model("read index, three terms", RaftReads<3>(maxTerm: 3)).symmetric()

@@ -243,7 +243,7 @@ struct RaftSnapshots<let servers: Int>: Specification {
     Model("one term", RaftSnapshots<3>(maxTerm: 1)).symmetric()
     Model("two terms", RaftSnapshots<3>()).symmetric()
     Model("two terms, one entry", RaftSnapshots<3>(maxEntries: 1))
-    Model("restarts", RaftSnapshots<3>(maxEntries: 1, restarts: true)).symmetric()
+    Model("restarts", RaftSnapshots<3>(maxEntries: 1, restarts: true)).symmetric().mayStopAnywhere()
     Model("reordered", RaftSnapshots<3>(maxTerm: 1, maxMessages: 2)).symmetric().nightly()
     Model("any messages", RaftSnapshots<3>(maxMessages: 2)).symmetric().anyMessages()
     Model("two terms, reordered, restarts", RaftSnapshots<3>(maxMessages: 2, restarts: true)).symmetric().nightly()

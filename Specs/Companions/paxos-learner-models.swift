@@ -5,7 +5,7 @@ extension PaxosLearner {
   @ModelsBuilder static var models: Models {
     Model("a learner", PaxosLearner<3, 2, 1>())
     Model("a learner, and an acceptor crashes", PaxosLearner<3, 2, 1>(maxDown: 1))
-    Model("a learner, and a majority crashes", PaxosLearner<3, 2, 1>(maxDown: 2))
+    Model("a learner, and a majority crashes", PaxosLearner<3, 2, 1>(maxDown: 2)).mayStopAnywhere()
       .refutes("in the end a value is learned")
   }
 

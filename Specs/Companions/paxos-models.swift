@@ -9,7 +9,8 @@ extension Paxos {
     Model("not as voting", Paxos<3, 2, 1>(heedsVotes: false, isComparedWithVoting: true)).refutes("voting")
     Model("an acceptor crashes", Paxos<3, 2, 1>(maxDown: 1))
       .expects(.holds, distinctStates: 15_684, generatedStates: 103_615, depth: 18)
-    Model("a majority crashes", Paxos<3, 2, 1>(maxDown: 2)).expects(.violates("in the end a value is chosen"))
+    Model("a majority crashes", Paxos<3, 2, 1>(maxDown: 2)).mayStopAnywhere().expects(
+      .violates("in the end a value is chosen"))
     // A restarted acceptor votes in a ballot that it had promised to ignore.
     Model("forgotten promise", Paxos<3, 2, 1>(maxDown: 1, remembersPromise: false)).expects(.violates("agreement"))
     Model("headstrong leader", Paxos<3, 2, 1>(heedsVotes: false)).expects(.violates("agreement"))
@@ -28,7 +29,8 @@ extension Paxos {
     // It takes three ballots for a leader to hear of two different votes.
     Model("agreement in three ballots", Paxos<3, 2, 2>()).symmetric().checking("agreement")
     // Crashes can stop Paxos, but cannot make it choose two values.
-    Model("agreement when a majority crashes", Paxos<3, 2, 1>(maxDown: 2)).symmetric().checking("agreement")
+    Model("agreement when a majority crashes", Paxos<3, 2, 1>(maxDown: 2)).mayStopAnywhere().symmetric().checking(
+      "agreement")
     // For `prove --any-size`: any number of acceptors, values and ballots.
     Model("all sizes", Paxos<3, 2, 1>()).checking("agreement", "votes are for proposals").onlyProved()
   }
