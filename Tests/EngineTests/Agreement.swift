@@ -47,9 +47,7 @@ func expectAgreement(
     switch property.kind {
     case .always: #expect(table.broken[number!].contains { value($0) == last }, "seed \(seed)")
     case .deadlock:
-      let isStuck = (0..<table.stateCount).contains { state in
-        value(state) == last && table.actions.allSatisfy { $0[state].allSatisfy { $0 == nil } }
-      }
+      let isStuck = (0..<table.stateCount).contains { value($0) == last && table.isStuck($0) }
       #expect(isStuck, "seed \(seed)")
     default: break
     }

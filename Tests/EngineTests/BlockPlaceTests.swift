@@ -9,7 +9,7 @@ import Testing
 @Suite(.timed) struct BlockPlaceTests {
   private typealias Leaf = Bounded<0, 640>
 
-  /// The root has a step to every leaf, and each leaf has a self-loop.
+  /// The root has a step to every leaf, and each leaf has one back.
   private func system(
     deadlock: Int? = nil, outside: Int? = nil, @PropertiesBuilder<Leaf> properties: () -> Properties<Leaf> = { [] }
   ) -> Sketch<Leaf> {
@@ -21,9 +21,10 @@ import Testing
         } then: { s, leaf in
           s = leaf
         }
-        Action("Stay") { s in
+        Action("Return") { s in
           s.value != deadlock
-        } then: { _ in
+        } then: { s in
+          s = 0
         }
       },
       properties: properties)

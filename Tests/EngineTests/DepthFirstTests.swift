@@ -52,7 +52,7 @@ import TestSupport
       case .temporal, .possible, .refinement: break
       case .deadlock:
         #expect(!table.mayStop[states.last!], "\(label)")
-        #expect(table.actions.allSatisfy { $0[states.last!].allSatisfy { $0 == nil } }, "\(label)")
+        #expect(table.isStuck(states.last!), "\(label)")
       }
     }
   }

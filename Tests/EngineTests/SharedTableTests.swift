@@ -20,6 +20,7 @@ private struct Clocks: Specification {
     }
     Action("Adopt", for: Node.self) { s, n in s.time[n] = s.time[n.next] }
   }
+  func mayStop(_ s: State) -> Bool { true }
 }
 
 private struct LateCopy: Specification {

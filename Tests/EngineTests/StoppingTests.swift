@@ -106,16 +106,14 @@ import Testing
     #expect(deadlocks(result))
   }
 
-  /// The view hides the last change, so the search stores a state that leads to the deadlock.
-  @Test func aDeadlockBehindAViewIsFound() throws {
+  /// The view hides all changes, so the search stores only a state that leads to the deadlock.
+  @Test func aViewThatHidesADeadlockIsRefused() throws {
     let system = try Sketch(0, mayStop: { _ in false }) {
       Action<Int>("Settle") { s in s = min(s + 1, 3) }
     } properties: {
       View("nothing") { (s: inout Int) in s = 0 }
     }.lowered()
-    let result = Checker(system).check()
-    #expect(deadlocks(result))
-    #expect(result.violated.first?.trace?.steps.count == 4)
+    #expect(Checker(system).check().fault?.fault.message.contains("mayStop tells them apart") == true)
   }
 
   @Test func aStepOutOfTheConstraintIsAChange() throws {

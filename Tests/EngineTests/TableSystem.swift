@@ -71,6 +71,8 @@ extension TableSystem {
 }
 
 extension TableSystem {
+  func isStuck(_ state: Int) -> Bool { actions.allSatisfy { $0[state].allSatisfy { $0 == nil || $0 == state } } }
+
   func isFair(_ action: Int, _ state: Int, _ ordinal: Int) -> Bool {
     guard !fairParts.isEmpty, let part = fairParts[action] else { return true }
     return part.contains(state * 16 + ordinal)
@@ -149,7 +151,7 @@ extension TableSystem {
             if depths[successor] == depth { result.coverage[action].newStates += 1 }
           }
         }
-        if actions.allSatisfy({ $0[state].allSatisfy { $0 == nil } }) && !mayStop[state] {
+        if isStuck(state) && !mayStop[state] {
           result.deadlock = result.deadlock ?? depth - 1
         }
       }

@@ -486,7 +486,7 @@ import Testing
 
   @Test func readyMadeFaults() throws {
     func states(@ActionsBuilder<Faulty> _ actions: @escaping () -> Actions<Faulty>) throws -> Int {
-      try check(Machine(Faulty(), steps: actions)).distinctStates
+      Checker(try Machine(Faulty(), steps: actions).lowered()).check().distinctStates
     }
     #expect(try states { Action("Lose", losing: \.network) { _, m in m.number != 2 } } == 4)
     #expect(try states { Action("Lose", losing: \.network, above: 2) { _, m in m.number != 2 } } == 3)

@@ -88,23 +88,11 @@ import Testing
 
     @Test func theRefusalNamesRandomNumbers() throws {
       let machine = Machine(Holder(field: [UInt64]())) { Action("draw") { s in s.field = [Self.draw()] } }
-      let message = try #require(try check(machine).fault?.fault.message)
+      let result = try check(machine)
 
-      #expect(message.hasPrefix("its result depends on a random number"))
-      #expect(message.contains(".accepting(.fixedRandomNumbers)") && !message.contains("Set"))
-    }
-
-    @Test func theRefusalOfAUUIDDoesNotRecommendFixedNumbers() throws {
-      let machine = Machine(Holder(field: "")) {
-        Action("name") { s in
-          _ = Self.draw()
-          s.field = UUID().uuidString
-        }
-      }
-      let message = try #require(try check(machine).fault?.fault.message)
-
-      #expect(message.hasPrefix("its result depends on `UUID()`"))
-      #expect(!message.contains("fixedRandomNumbers"))
+      #expect(result.verdict == .specificationError)
+      #expect(result.description.contains("the result can depend on a random number"))
+      #expect(result.description.contains(".accepting(.fixedRandomNumbers)"))
     }
 
     @Test(arguments: [false, true]) func equalUUIDsAreNeverUnnoticed(isViolated: Bool) throws {
@@ -138,12 +126,11 @@ import Testing
       #expect(message.hasPrefix("its result changed when it was evaluated again"))
     }
 
-    @Test func aHarmlessDrawGetsARemark() throws {
+    @Test func aDrawThatSeemsHarmlessLeavesTheResultOpen() throws {
       let machine = Machine(Holder(field: [Int]())) { Action("log") { s in s.field = [UUID().uuidString.count] } }
       let result = try check(machine)
 
-      #expect(result.holds)
-      #expect(result.remarks.contains { $0.text.hasPrefix("action log draws random numbers") })
+      #expect(result.verdict == .inconclusive && result.description.contains("can depend on a random number"))
     }
 
     @Test func aTrapDoesNotLeaveTheNumbersFixed() throws {

@@ -470,6 +470,7 @@ import Testing
         }
       }
     }
+    func mayStop(_ s: State) -> Bool { true }
     static var models: Models { [] }
   }
 

@@ -125,6 +125,7 @@ import Testing
     var initial: Initial<Holder<[Int]>> { Holder(field: isShuffled ? Array(Set(0..<6)) : []) }
     var actions: Actions<Holder<[Int]>> { Action("stay") { _ in } }
     var interchangeable: Interchangeable { Member.self }
+    func mayStop(_ s: Holder<[Int]>) -> Bool { true }
   }
 
   @Test func initialStatesAreTestedForOrder() {

@@ -3,16 +3,15 @@
 #include "clocks.h"
 #include "frames.h"
 
-static ce_reads ofProcess;
 static _Thread_local ce_reads *ofThread;
 
-ce_reads *ce_current_reads(void) { return ofThread != NULL ? ofThread : &ofProcess; }
+ce_reads *ce_current_reads(void) { return ofThread; }
 
 void ce_set_current_reads(ce_reads *reads) { ofThread = reads; }
 
 const ce_read *ce_read_at(int index) {
-  const ce_read *entries = ce_current_reads()->entries;
-  return index < CE_MOST_READS && entries[index].site != 0 ? &entries[index] : NULL;
+  if (ofThread == NULL || index >= CE_MOST_READS) return NULL;
+  return ofThread->entries[index].site != 0 ? &ofThread->entries[index] : NULL;
 }
 
 static uint64_t site_of_callers(ce_read_kind kind) {
@@ -26,10 +25,10 @@ static uint64_t site_of_callers(ce_read_kind kind) {
 
 void ce_note_read(ce_read_kind kind) {
   // The initialiser of a global variable is no part of the step that happens to run it.
-  if (!ce_is_evaluating() || ce_current_clock()->setupDepth > 0) return;
+  if (ofThread == NULL || !ce_is_evaluating() || ce_current_clock()->setupDepth > 0) return;
 
   uint64_t site = site_of_callers(kind);
-  ce_read *entries = ce_current_reads()->entries;
+  ce_read *entries = ofThread->entries;
   for (int k = 0; k < CE_MOST_READS; k++) {
     uint64_t known = __atomic_load_n(&entries[k].site, __ATOMIC_RELAXED);
     if (known == 0 && __atomic_compare_exchange_n(&entries[k].site, &known, site, false, __ATOMIC_RELAXED, __ATOMIC_RELAXED)) {

@@ -63,9 +63,11 @@ public struct Checker {
     var checker = self
     checker.system = system.withoutHiddenInputTest
     let budget = SideBudget(timeout: bounds.timeout)
-    var result = SystemThread.withLargeStack { checker.check(taking: nil) }
-    if let test = system.findHiddenInputs { result.check(test, within: budget) }
-    return result
+    return AmbientReads.recording {
+      var result = SystemThread.withLargeStack { checker.check(taking: nil) }
+      if let test = system.findHiddenInputs { result.check(test, within: budget) }
+      return result
+    }
   }
 
   /// - Parameter checkpoints: The schedule of a checkpoint folder that is locked already.

@@ -51,6 +51,8 @@ extension SymmetryCheck {
     guard let facts = system.codeFacts, let sight = facts.identities else { return nil }
     var suspect = system
     if let (actions, properties) = system.parts(of: sight) {
+      // A suspect constraint would have made all parts suspect.
+      suspect.isWithinConstraint = { _ in true }
       for index in system.actions.indices where !actions.contains(index) {
         suspect.actions[index].expand = { _, _, _, _ in -1 }
       }

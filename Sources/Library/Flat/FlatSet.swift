@@ -175,8 +175,9 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
 
   @inlinable @discardableResult
   public mutating func update(with element: Element) -> Element? {
-    // Flat code has no `==` of its own, so equal elements are the same.
-    insert(element).inserted ? nil : element
+    let old = remove(element)
+    insert(element)
+    return old
   }
 
   @inlinable @discardableResult

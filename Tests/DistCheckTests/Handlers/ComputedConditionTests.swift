@@ -70,6 +70,8 @@ import Testing
         Routine("clock") { Line("tick") { s, me in me.hasTicked = true } }
       }
     }
+
+    func mayStop(_ s: State) -> Bool { s.pending == nil }
   }
 
   /// A tank whose `If` condition reads `level` only when `mode` is 77, so small sample values do not reveal the read.

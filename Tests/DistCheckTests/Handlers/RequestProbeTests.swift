@@ -77,7 +77,7 @@ import Testing
     defer { pthread_sigmask(SIG_SETMASK, &mask, nil) }
 
     // The timeout is only a safeguard in case the search hangs.
-    let system = try Model("", directory).lowered()
+    let system = try Model("", directory).accepting(.realClock).lowered()
     var options = SearchOptions(threads: 1)
     options.dropsLateRequests = drops
     return Checker(system, bounds: Bounds(timeout: .seconds(120)), options: options).check()

@@ -65,6 +65,7 @@ import Testing
 
   static let harmless: [Use] = [
     Use(name: "Sorted", constants: "var order = Array(Set(0..<8))", code: "s.isBad = Set(order).sorted()[0] != 0"),
+    Use(name: "Root", code: "s.count += Int(Double(s.count).squareRoot() + pow(2, log(1.0)))"),
     Use(name: "Sum", code: "for item in s.items { s.count += item }"),
     Use(name: "Printed", code: #"print("at \(Date()), \(Int.random(in: 0...9)), \(s.count.hashValue)")"#),
     Use(name: "Counted", constants: counter, code: "Self.calls += 1; if Self.calls % 1_000 == 0 { print(Self.calls) }"),
@@ -168,7 +169,7 @@ import Testing
 
   @Test(arguments: open) func aReachableInputLeavesTheResultOpen(use: Use, input: String) async throws {
     let outcome = try await run(use.name, "--json")
-    let found = try #require(JSON(parsing: outcome.output))["hiddenInputs"][0]
+    let found = try #require(JSON(parsing: outcome.output)?["hiddenInputs"].array.first)
     let first = try line(of: "struct \(use.name):")
 
     #expect(outcome.code == 20)

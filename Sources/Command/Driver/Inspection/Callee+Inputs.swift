@@ -75,7 +75,7 @@ extension Callee {
   private static func isPure(function: Substring) -> Bool {
     pureFunctions.contains(function)
       || ["f", "l"].contains(function.last) && pureFunctions.contains(function.dropLast())
-      || function.hasSuffix(" infix") || function.hasSuffix(" prefix")
+      || function.begins(with: "_stdlib_") || function.hasSuffix(" infix") || function.hasSuffix(" prefix")
   }
 
   private static let printers: Set<Substring> = [

@@ -75,7 +75,8 @@ package struct NetworkAudit {
           let earlier = list + network.list.offset(of: index - 1)
           let later = list + network.list.offset(of: index)
           let order = links.addressOrder()
-          guard order?.compare(earlier, later) ?? 0 == 0 else { continue }
+          // If a message holds an object, only a real one can tell whether its type declares `link`.
+          guard links.link(later) == Layout.Links.byAddress, order?.compare(earlier, later) ?? 0 == 0 else { continue }
           let isToItself = order?.isToSameNumber(later) ?? false
           guard isToItself || order?.hasBothAddresses(later) != true else { continue }
 

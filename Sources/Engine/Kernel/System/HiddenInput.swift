@@ -74,15 +74,15 @@ package struct HiddenInputUse: Equatable, Sendable {
 package enum AmbientReads {
   private static let wasReadElsewhere: Atomic<Bool> = Atomic(false)
 
-  /// Runs a search with a record of its own, which the threads that it starts share.
+  /// Runs a search with a record, which the threads and the searches that it starts share.
   package static func recording<Result, Failure>(_ body: () throws(Failure) -> Result) throws(Failure) -> Result {
-    let outer = ce_current_reads()
+    guard ce_current_reads() == nil else { return try body() }
     let reads = UnsafeMutablePointer<ce_reads>.allocate(capacity: 1)
     UnsafeMutableRawPointer(reads).initializeMemory(as: UInt8.self, repeating: 0, count: MemoryLayout<ce_reads>.size)
     ce_set_current_reads(reads)
     wasReadElsewhere.store(false, ordering: .relaxed)
     defer {
-      ce_set_current_reads(outer)
+      ce_set_current_reads(nil)
       reads.deallocate()
     }
     return try body()

@@ -19,7 +19,7 @@ enum FlatOrders {
     current.pointee.round = round
   }
 
-  @inline(__always) static var hasSeenOrder: Bool { current.pointee.isSeen }
+  @inlinable @inline(__always) static var hasSeenOrder: Bool { current.pointee.isSeen }
 
   /// The rounds for the latest evaluation. The rotations and their mirror images put each element in each position, and
   /// any three elements in all six orders.
@@ -37,6 +37,21 @@ enum FlatOrders {
     if !rounds.allSatisfy(isSame) {
       evaluationFailure("its result depends on the iteration order of a Set or a Dictionary")
     }
+  }
+
+  /// Forgets that the listing of an action's choices has seen an order, if it has the same result in each round. That
+  /// saves repeating the guards and the effects.
+  @usableFromInline @inline(never)
+  static func excuse(_ choices: @autoclosure () -> [UInt64], relisting: () -> [UInt64]) {
+    guard current.pointee.round == 0 else { return }
+    var seen = current.pointee
+    let rounds = rounds
+    let expected = choices()
+    seen.isSeen = rounds.contains { round in
+      begin(round: round)
+      return relisting() != expected
+    }
+    current.pointee = seen
   }
 
   @usableFromInline

@@ -107,6 +107,18 @@ func rankByContent(
   }
 }
 
+@usableFromInline @inline(never)
+func sortedImages(of elements: UnsafeRawPointer, count: Int, _ type: Any.Type) -> [UInt64] {
+  let cache = ValueCache.current
+  var words: [UInt64] = []
+  withKeys(of: elements, count: count, cache.codec(of: type), cache) { keys, keySize in
+    for index in 0..<count { keys.storeBytes(of: 0, toByteOffset: index * keySize, as: Int.self) }
+    ce_sort_elements(keys, count, keySize)
+    words = Array(UnsafeBufferPointer(start: keys.assumingMemoryBound(to: UInt64.self), count: count * keySize / 8))
+  }
+  return words
+}
+
 /// The position of the element that `sortedByContent` would put at an index.
 @usableFromInline @inline(never)
 func position(ofRank wanted: Int, among elements: UnsafeRawPointer, count: Int, _ type: Any.Type) -> Int {

@@ -69,7 +69,12 @@ extension InstanceLoop {
     var ordinals: [Int] = []
     var enabled: [Elements.Element] = []
     for owner in 0..<owners {
+      let hadSeenOrder = isFlat && FlatOrders.hasSeenOrder
       let all = elements(state, owner)
+      if isFlat && !hadSeenOrder && FlatOrders.hasSeenOrder {
+        FlatOrders.excuse(sortedImages(of: all)) { sortedImages(of: elements(state, owner)) }
+      }
+
       let start = enabled.count
       var count = 0
       var iterator = FlatOrders.ignoringOrder(if: isFlat) { all.makeIterator() }
@@ -109,6 +114,16 @@ extension InstanceLoop {
 func rankByContent<Elements: Sequence>(_ positions: inout [Int], from start: Int, among all: Elements, count: Int) {
   withCopies(of: all, count: count) {
     rankByContent(&positions, from: start, among: $0.baseAddress!, count: $0.count, Elements.Element.self)
+  }
+}
+
+/// The contents of a flat collection, whatever their order.
+@inlinable @inline(never)
+func sortedImages<Elements: Sequence>(of all: Elements) -> [UInt64] {
+  FlatOrders.ignoringOrder(if: true) {
+    withCopies(of: all, count: all.count { _ in true }) { copies in
+      copies.baseAddress.map { sortedImages(of: $0, count: copies.count, Elements.Element.self) } ?? []
+    }
   }
 }
 
