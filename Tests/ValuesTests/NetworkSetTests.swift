@@ -433,7 +433,10 @@ import Testing
         s.isAsking = true
         s.network.send(Vote())
       }
-      Action("TimeOut") { s in (s.isAsking, s.votes) = (false, 0) }
+      Action("TimeOut") { s in
+        s.isAsking = false
+        s.votes = 0
+      }
       Action("Count", receiving: \.network) { s, _ in if s.isAsking { s.votes += 1 } }
       Action("Lose", losing: \.network)
     }

@@ -29,7 +29,7 @@ typedef struct {
   ce_read entries[CE_MOST_READS];
 } ce_reads;
 
-/// The record of the calling thread. Unless the thread has been given one, it is that of the process.
+/// The record of the calling thread, or NULL outside a search.
 ce_reads *ce_current_reads(void);
 void ce_set_current_reads(ce_reads *reads);
 
