@@ -57,7 +57,10 @@ import Testing
         func constraint(_ s: State) -> Bool { s.n < 3 || trouble != .constraint || odd() }
         func mayStop(_ s: State) -> Bool { s.n < 3 || trouble != .mayStop || odd() }
         static var models: Models {
-          for trouble in Trouble.allCases { Model("\\(trouble)", Hidden(trouble: trouble)).fairness(.weak, of: "Up") }
+          Model("none", Hidden()).fairness(.weak, of: "Up").accepting(.variablesOutsideState, .fixedRandomNumbers)
+          for trouble in Trouble.allCases.dropFirst() {
+            Model("\\(trouble)", Hidden(trouble: trouble)).fairness(.weak, of: "Up")
+          }
         }
       }
 
@@ -87,7 +90,6 @@ import Testing
   func noticed(model: String, place: String, depth: Int) async throws {
     let outcome = try await run("--model \(model) --threads 1")
     #expect(outcome.code == 75)
-    #expect(outcome.errors.contains("Bool.random() gives the checker only one of the possible results"))
     #expect(
       outcome.output.contains(
         "\(place): it is not deterministic: it gave different results when evaluated twice in the same state; "
@@ -104,7 +106,7 @@ import Testing
   @Test(.needs(.linux)) func aRandomNumberIsNamedAsTheCause() async throws {
     let outcome = try await run("--model random --threads 1")
     #expect(outcome.code == 75)
-    #expect(outcome.output.contains("action Up: its result depends on a random number"))
+    #expect(outcome.output.contains("the result can depend on a random number (hidden.swift:34)"))
   }
 
   /// Some states are evaluated again later, to detect nondeterminism that does not show at once.

@@ -150,7 +150,6 @@ package final class Builds: Sendable {
     ProgressLine.clear()
     if file.object == nil, isNew(file.path) {
       for part in file.parts {
-        SourceHints.nondeterminism(in: part.source, path: part.path).forEach(Terminal.inform)
         SourceHints.ignoredInitialStates(in: part.source, path: part.path).forEach(Terminal.inform)
       }
     }

@@ -1,57 +1,5 @@
 /// Hints about code that compiles, but does not do what its author expects.
 package enum SourceHints {
-  /// A hint for each nondeterministic call, whose result depends on something other than the state.
-  ///
-  /// A search only notices such a call if two evaluations happen to differ, and it cannot tell the call's line.
-  static func nondeterminism(in source: String, path: String) -> [String] {
-    let words: [StaticString] = [".random", ".shuffle", "Date", "UUID"]
-    guard words.contains(where: source[...].has) else { return [] }
-
-    let code = SourceTokens(source)
-    return code.tokens.indices.compactMap { index in
-      guard let advice = advice(at: index, in: code) else { return nil }
-
-      let keywords = ["func", "case", "struct", "enum", "class", "typealias"]
-      let isOwn = keywords.contains { !code.occurrences(of: $0, code[index]).isEmpty }
-      return isOwn ? nil : "\(path):\(code.line(of: index)): \(advice)"
-    }
-  }
-
-  private static func advice(at index: Int, in code: SourceTokens) -> String? {
-    let name = code[index]
-    let isMember = code[index - 1] == "."
-    let isPlainCall = code[index + 1] == "(" && code[index + 2] == ")"
-
-    func choice(_ call: String, _ parameter: String, _ value: String) -> String {
-      "\(call) gives the checker only one of the possible results; to check them all, make the choice a parameter of "
-        + "the step: Action(\"name\", \(parameter)) { s, \(value) in … }"
-    }
-
-    switch name {
-    case "randomElement", "shuffled", "shuffle":
-      guard isMember && isPlainCall else { return nil }
-      let field = code[index - 4] == "s" && code[index - 3] == "." ? code[index - 2] : "collection"
-      return choice("\(name)()", "each: \\.\(field)", name == "randomElement" ? "element" : "next")
-    case "random" where isMember && isPlainCall && code[index - 2] == "Bool":
-      return choice("Bool.random()", "for: Bool.self", "choice")
-    case "random" where isMember && code[index + 2] == "in":
-      guard code[index + 1] == "(", let end = code.partners[index + 1] else { return nil }
-      // A generator that is stored in the state is deterministic.
-      let range = (index..<end).dropFirst(4).map { code[$0] }
-      if range.contains("using") { return nil }
-
-      let isLiteral = range.joined().wholeMatch(of: /-?\d+\.\.[.<]\d+/) != nil
-      return choice("random(in:)", "for: \(isLiteral ? range.joined() : "0..<n")", "number")
-    case "Date" where isPlainCall || code[index + 1] == "." && code[index + 2] == "now":
-      return "a step must not depend on the real clock; if it needs the time, add var now = 0 to the "
-        + "state, and advance it with Action(\"tick\") { s in s.now < 3 } then: { s in s.now += 1 }"
-    case "UUID" where isPlainCall:
-      return "UUID() makes a specification nondeterministic; add var nextID = 0 to the state, and write "
-        + "let id = s.nextID; s.nextID += 1"
-    default: return nil
-    }
-  }
-
   /// A hint for each `var initial: State`. Swift does not match it with the protocol's requirement, so the search would
   /// start from the defaults of the fields.
   static func ignoredInitialStates(in source: String, path: String) -> [String] {
