@@ -37,6 +37,11 @@ import Testing
     (Use(name: "CClock", code: "s.isBad = s.count > 9 && time(nil) < 0"), "clock"),
     (Use(name: "Draw", code: "if s.count > 9 && Bool.random() { s.isBad = true }"), "randomNumber"),
     (Use(name: "Seed", constants: "let seed = Int.random(in: 0...9)", code: "s.isBad = seed > 9"), "randomNumber"),
+    (
+      Use(
+        name: "Derived", constants: "static let jitter = Int.random(in: 0...9), timeout = 10 + jitter",
+        code: "s.isBad = Self.timeout > 99"), "randomNumber"
+    ),
     (Use(name: "CDraw", code: "s.isBad = s.count > 9 && lrand48() == 0"), "externalCall"),
     (Use(name: "User", code: "s.isBad = s.count > 9 && getuid() == 0"), "externalCall"),
     (Use(name: "Hash", code: "s.isBad = s.count.hashValue == 5"), "hashValue"),
@@ -45,6 +50,11 @@ import Testing
       Use(
         name: "Object", constants: "final class Box { var calls = 0 }; let box = Box()",
         code: "box.calls += 1; s.isBad = box.calls > 1_000_000"), "variable"
+    ),
+    (
+      Use(
+        name: "Path", constants: #"final class Cell { var calls = 0 }; let cell = Cell(), path = \Cell.calls"#,
+        code: "cell[keyPath: path] += 1; s.isBad = cell[keyPath: path] > 1_000_000"), "variable"
     ),
     (
       Use(
@@ -103,6 +113,25 @@ import Testing
         Model("first of a set", Election())
         Model("given leader", Election(leader: 1))
         Scenario("a scenario", Election()) { "Elect" }
+      }
+    }
+
+    /// Each way to see an order has its own action, and shows in one of 6,000 states, which no sample has.
+    struct Rare: Specification {
+      protocol Group { associatedtype Members: Collection; var members: Members { get } }
+      struct Team: Group { var members: Set = [1, 2] }
+      func leader<G: Group>(of group: G) -> G.Members.Element? { group.members.first }
+      var way = ""
+      struct State: Variables { var load = [0, 0, 0], team = Team(), queue: [Int] = [] }
+      func isDue(_ s: State, _ wanted: String) -> Bool { way == wanted && s.load == [16, 14, 15] }
+      var actions: Actions<State> {
+        Action("Load", for: 0..<3) { s, q in s.load[q] < 17 } then: { s, q in s.load[q] += 1 }
+        Action("Store") { s in if isDue(s, "Store") { s.queue = Array(s.team.members) } }
+        Action("Insert") { s in if isDue(s, "Insert") && s.queue == [] { s.queue.insert(contentsOf: s.team.members, at: 0) } }
+        Action("Lead") { s in if isDue(s, "Lead") { s.queue = [leader(of: s.team)!] } }
+      }
+      static var models: Models {
+        for way in ["Store", "Insert", "Lead"] { Model(way, Rare(way: way)).mayStopAnywhere() }
       }
     }
 
@@ -231,6 +260,12 @@ import Testing
 
     #expect(outcome.code == 75)
     #expect(outcome.output.contains("\(try line(of: use.code)): action Use: its result depends on the iteration order"))
+  }
+
+  @Test(arguments: ["Store", "Insert", "Lead"]) func anOrderIsTestedInEveryState(action: String) async throws {
+    let outcome = try await run(action)
+    #expect(
+      outcome.code == 75 && outcome.output.contains("action \(action): its result depends on the iteration order"))
   }
 
   @Test(.needs(.linux)) func otherCommandsTestOrdersToo() async throws {

@@ -11,7 +11,7 @@ struct HiddenInputSearch {
 
   func add(to facts: inout CodeFacts) {
     let inSteps = reach.steps.flatMap(sources)
-    for (use, instruction) in inSteps + sourcesOfVariables + sourcesInSetup {
+    for (use, instruction) in inSteps + sourcesOfVariables + sourcesOfKeyPaths + sourcesInSetup {
       let isKnown = facts.hiddenInputs.contains {
         ($0.input, $0.name, $0.isImported) == (use.input, use.name, use.isImported)
       }
@@ -68,6 +68,19 @@ struct HiddenInputSearch {
     }
   }
 
+  /// The runtime applies a key path, so the code does not name the property that changes.
+  private var sourcesOfKeyPaths: [Source] {
+    let calls = reach.steps.flatMap(\.calls).filter {
+      $0.callee.symbol.begins(with: "swift_") && $0.callee.symbol.hasSuffix("KeyPath")
+    }
+    let objects = calls.filter { $0.callee.symbol.includes("ReferenceWritable") }
+      .compactMap { $0.substitutions.first?.type }.filter { isMadeInSetup($0.before("<").identifiers.last ?? "") }
+    return calls.compactMap { call in
+      guard let type = call.substitutions.first?.type, objects.contains(type) else { return nil }
+      return source(.variable, named: "a property of \(type)", at: call)
+    }
+  }
+
   /// Whether the variable exists before the search. Otherwise, each step makes its own.
   private func outlastsSteps(_ variable: OutsideVariable) -> Bool {
     switch variable.kind {
@@ -110,10 +123,10 @@ struct HiddenInputSearch {
 
   /// The reads of the property or the global variable whose default value has this call. Nil if it is in other code.
   private func reads(ofConstantWith call: CodeInstruction) -> [CodeInstruction]? {
-    let readers = (reach.steps + reach.setup).filter { !$0.name.includes(".init(") }
+    let functions = reach.steps + reach.setup
     if call.function.initializesGlobal {
       let accessors = reach.all.filter { $0.references.contains(call.function) }
-      return readers.flatMap(\.calls).filter { $0.callee.targets.contains(where: accessors.contains) }
+      return functions.flatMap(\.calls).filter { $0.callee.targets.contains(where: accessors.contains) }
     }
 
     let prefix = "variable initialization expression of "
@@ -122,6 +135,9 @@ struct HiddenInputSearch {
     }
     // The fields of a state matter even if no code reads them.
     guard let property = declaration?.name.after(prefix), !reach.initial.contains(call.function) else { return nil }
+    // An initialiser can compute other properties from the default value without reading the property again.
+    guard !call.function.text.includes("begin_access [read]") else { return nil }
+    let readers = functions.filter { !$0.name.includes(".init(") }
     let isRead = { (instruction: CodeInstruction) in instruction.text.after("#").before(" ").before(",") == property }
     return readers.filter { $0.text.includes("#\(property)") }.flatMap(\.instructions).filter(isRead)
   }

@@ -112,7 +112,11 @@ final class Influence {
     case .parameter(let parameter):
       mark(.value(parameter, function))
       mark(.output(parameter, function))
-    case .variable(let variable): mark(.variable(variable))
+    case .variable(let variable):
+      mark(.variable(variable))
+      guard function.initializesGlobal else { return }
+      // Code reads a global constant through its accessor, without a `begin_access`.
+      for accessor in reach.all where accessor.references.contains(function) { mark(.result(accessor)) }
     case .unknown: matters = true
     }
   }

@@ -37,7 +37,7 @@ final class WalkSearch {
 
   private func mayHaveWalk(_ function: CodeFunction) -> Bool {
     guard case .tables = subject else { return true }
-    return reach.code.importsPackage
+    return reach.code.importsPackage || function.mentionedTypes.contains(where: holdsSubject)
       || ["Set<", "Dictionary<", "Foundation", "Interpolation", "(describing:)"].contains(where: function.text.includes)
   }
 
@@ -147,7 +147,11 @@ final class WalkSearch {
     return call.substitutions.contains { parameter, type in
       let protocols = sequence(first: constraints) { $0.cut(at: "\(parameter) : ")?.after }.dropFirst()
       let isSequence = protocols.contains { !Self.plainProtocols.contains($0.identifiers.first ?? "") }
-      return isSequence && isOrdered(type, at: call) || call.callee.member == "joined" && holdsSubject(type)
+      // The user's generic code may walk an associated type, or use a `<` that calls different values equal.
+      let mayHideWalk =
+        !callee.isForeign
+        && (isSequence && holdsSubject(type) || holdsSubject(call.signature) && reach.hasOwn("Comparable", in: type))
+      return mayHideWalk || isSequence && isOrdered(type, at: call) || callee.member == "joined" && holdsSubject(type)
     }
   }
 
@@ -188,9 +192,13 @@ final class WalkSearch {
       return callee.name.hasSuffix("()") && !call.substitutions.contains { reach.hasOwn("Comparable", in: $0.type) }
     }
     if member == "index" || member == "firstIndex" {
-      return callee.name.includes("(forKey:)") || callee.name.includes("(of:)")
+      return callee.name.includes("(forKey:)") || callee.owner == "Set" && callee.name.includes("(of:)")
     }
-    if Self.orderless.contains(member) { return !(member == "subscript" && callee.owner == "AllValues") }
+    if member == "subscript" {
+      // These subscripts take a position instead of a key.
+      return callee.owner != "AllValues" && !callee.owner.hasSuffix("Collection") && !callee.name.includes("View.")
+    }
+    if Self.orderless.contains(member) { return !callee.name.includes("(contentsOf:at:)") }
     guard Self.passing.contains(member) || member == "init" else { return false }
 
     let givesTable = Self.tables.contains(callee.owner) && ["filter", "subsets"].contains(member)
@@ -216,17 +224,23 @@ final class WalkSearch {
         return hidesOrder(of: use.results[0], madeBy: use)
       }
       if let slot = use.destination {
-        if case .parameter = function.root(of: slot) { return slot != array && reach.listsChoices(function) }
+        if case .parameter(let parameter) = function.root(of: slot) {
+          // An action's body also stores into a parameter, which is the state.
+          let isResult = parameter == function.parameters.first && function.text.before("\n").includes("-> @out ")
+          return isResult && slot != array && reach.listsChoices(function)
+        }
         return slot != array && function.definition(of: slot)?.opcode == "alloc_stack"
           && hidesOrder(of: slot, madeBy: use)
       }
       // A method that is harmless for a set may still show or keep the order of an array.
       let member = use.isCall ? use.callee.member : ""
       let keepsOrder = [
-        "subscript", "firstIndex", "index", "insert", "send", "update", "updateValue", "merge", "merging",
+        "subscript", "firstIndex", "index", "insert", "send", "update", "updateValue", "merge", "merging", "remove",
+        "removeValue", "subsets",
       ]
       let isElement =
         member == "contains" && use.arguments.last != array
+        || member == "init" && use.callee.name.includes("(repeating:")
         || member == "init" && !use.callee.declaresParameters
           && !["Set", "Subset", "ValueSet", "Array"].contains(use.callee.owner)
           && !use.callee.name.includes("uniqueKeys")
