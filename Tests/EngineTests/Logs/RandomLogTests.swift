@@ -117,7 +117,10 @@ import Testing
     let isAccepted = oracle.mostWhole == oracle.count
     switch report.verdict {
     case .accepted: return #expect(isAccepted, label)
-    case .inconclusive: return #expect(request.maxStates != nil || report.stopReason == "orders" && isTight, label)
+    case .inconclusive:
+      // A behaviour that has ended in an overflow might have fitted the log.
+      let mayFit = oracle.hasOverflow && !isAccepted
+      return #expect(request.maxStates != nil || report.stopReason == "orders" && isTight || mayFit, label)
     case .violated: #expect(oracle.most > oracle.mostWhole || !log.isTotal, label)
     case .specificationError: #expect(oracle.hasOverflow, label)
     case .rejected: #expect(oracle.most < oracle.count || isTight && !log.isTotal, label)

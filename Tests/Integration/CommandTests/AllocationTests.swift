@@ -46,7 +46,7 @@ import Testing
             .rate(for: Node.self) { _, n in Fraction(n.index + 1) }
         }
         var properties: Properties<State> { Expected("life", of: .time) { s in s.isDown } }
-        static var models: Models { Model("pair", Pair()).expects("life", is: 1 / 3) }
+        static var models: Models { Model("pair", Pair()).mayStopAnywhere().expects("life", is: 1 / 3) }
       }
       """)
 

@@ -50,7 +50,7 @@ import Testing
     #expect(compilations == 1)
     #expect(workspace.entries().count == 1)
     let entry = workspace.entries()[0]
-    #expect(workspace.names(in: "cache/\(entry)") == ["manifest", "models", "program"])
+    #expect(workspace.names(in: "cache/\(entry)") == ["facts", "manifest", "models", "program"])
 
     try workspace.write("counter.swift", Fixture.counter.source + "// changed\n")
     try await check()

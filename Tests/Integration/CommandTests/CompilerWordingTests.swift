@@ -34,7 +34,7 @@ import Testing
       struct Draft: Specification {
         struct State: Variables { \(field) }
         var actions: Actions<State> { Action("Add") \(action) }
-        static var models: Models { Model("draft", Draft()) }
+        static var models: Models { Model("draft", Draft()).mayStopAnywhere() }
       }
       """)
   }

@@ -31,15 +31,15 @@ import Testing
         }
       }
       static var models: Models {
-        Model("loops", Lenient()).expects(.holds, distinctStates: 9)
-        Model("a temporary set", Lenient(takesFirst: true)).expects(.fails)
+        Model("loops", Lenient()).mayStopAnywhere().expects(.holds, distinctStates: 9)
+        Model("a temporary set", Lenient(takesFirst: true)).mayStopAnywhere().expects(.fails)
       }
     }
 
     struct Temporary: Specification {
       struct State: Variables { var picked = 0; var unused: Queue<1, Bool> = [] }
       var actions: Actions<State> { Action("pick") { s in s.picked = Set(1...4).first! } }
-      static var models: Models { Model("a temporary set and a bounded state", Temporary()).expects(.fails) }
+      static var models: Models { Model("a temporary set and a bounded state", Temporary()).mayStopAnywhere().expects(.fails) }
     }
 
     struct Flags<let nodes: Int>: Specification {
@@ -47,7 +47,7 @@ import Testing
       struct State: Variables { var up = Owner.Set(); var seen = Owner.Set() }
       var actions: Actions<State> { Action("raise", for: Owner.self) { s, n in s.up.insert(n); s.seen.insert(n) } }
       var properties: Properties<State> { Always("seen") { s in s.up.isSubset(of: s.seen) } }
-      static var models: Models { Model("flags", Flags<2>()) }
+      static var models: Models { Model("flags", Flags<2>()).mayStopAnywhere() }
     }
     """
 

@@ -24,9 +24,10 @@ import Testing
         Action("Look") { s in s.flags[mistake == .trap ? 1 : 0] = written }
       }
       var properties: Properties<State> { Always("known") { s in s.primary.count < 6 } }
+      func mayStop(_ s: State) -> Bool { true }
       static var models: Models {
-        Model("sorted", Failover())
-        Model("order", Failover(mistake: .order))
+        Model("sorted", Failover()).accepting(.variablesOutsideState)
+        Model("order", Failover(mistake: .order)).accepting(.variablesOutsideState)
         Model("global", Failover(mistake: .global))
         Model("trap", Failover(mistake: .trap))
       }
@@ -38,15 +39,17 @@ import Testing
     import DistCheck
 
     struct Coin: Specification {
+      static let end = ContinuousClock.now + .seconds(1e10)
       var limit = 2
       struct State: Variables { var tosses = 0 }
       var actions: Actions<State> {
         Action("Toss") { s in
-          _ = (Bool.random(), ContinuousClock.now)
-          s.tosses = min(s.tosses + 1, 2)
+          let isLate = ContinuousClock.now > Self.end
+          s.tosses = isLate && Bool.random() ? 0 : min(s.tosses + 1, 2)
         }
       }
       var properties: Properties<State> { Always("few") { s in s.tosses <= limit } }
+      func mayStop(_ s: State) -> Bool { true }
       static var models: Models {
         Model("holds", Coin())
         Model("fails", Coin(limit: 1))
@@ -72,7 +75,8 @@ import Testing
 
     for (model, reason) in [("order", "order"), ("global", "the variable written"), ("trap", "Index out of range")] {
       let outcome = try await imitated("globals.swift --model \(model)")
-      #expect(outcome.code == 75 && outcome.output.contains(reason), "\(outcome)")
+      #expect([20, 75].contains(outcome.code) && outcome.output.contains(reason), "\(outcome)")
+      #expect(outcome.code == 75 || model == "global", "\(outcome)")
       #expect(!outcome.errors.contains("Fatal error"), "\(outcome)")
     }
   }
@@ -85,12 +89,11 @@ import Testing
     #expect(outcome.output.contains("as does the extra optimisation pass"), "\(outcome)")
   }
 
-  @Test func aTestThatCannotRunMakesTheResultInconclusive() async throws {
+  @Test func hiddenInputsAreFoundWithoutWatchingThem() async throws {
     for command in ["check", "simulate --walks 3 --depth 3", "graph"] {
       let outcome = try await imitated("\(command) ambient.swift --model holds")
       let text = outcome.output + outcome.errors
-      #expect(outcome.code == 20 && text.contains("on the clock cannot run on this system"), "\(outcome)")
-      #expect(command == "graph" || text.contains("on random numbers cannot run on this system"), "\(outcome)")
+      #expect(outcome.code == 20 && text.contains("the result can depend on the clock"), "\(outcome)")
     }
     #expect(try await imitated("ambient.swift --model fails").code == 12)
   }

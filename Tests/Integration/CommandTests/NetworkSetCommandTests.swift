@@ -82,7 +82,9 @@ import Testing
       let outcome = try await run("\(endless) \(limit)")
       let report = try #require(JSON(parsing: outcome.output))
       #expect(outcome.code == 20 && report["stopReason"] == .string(reason))
-      #expect(report["networkSets"]["exactSteps"] == .boolean(false), "\(report["networkSets"])")
+      let sets = report["networkSets"]
+      let hasGoneOn = sets["obstacle"]["reason"] == .string("they ran out of memory")
+      #expect(reason == "memory" ? hasGoneOn : sets["exactSteps"] == .boolean(false), "\(sets)")
     }
   }
 

@@ -16,6 +16,7 @@ import Testing
         Always("few") { s in s.on.count <= n }
         \(lemmas.joined(separator: "\n"))
       }
+      func mayStop(_ s: State) -> Bool { true }
       static var models: Models {
         Model("three", small: Lamps<3>()).expects(.holds, distinctStates: 8)
         Model("miscounted", small: Lamps<3>()).expects(.holds, distinctStates: 9)

@@ -18,43 +18,50 @@ import Testing
         return calls % 3 != 0
       }
 
-      struct Shaky: Specification {
-        enum Trouble: Enumeration {
-          case none, effect, always, sometimes, constraint, otherEffect, otherProperty, otherGuard, violated
+      \(specification("Shaky", isCalm: "isCalm()", "[.effect, .always, .sometimes, .constraint]"))
+      \(specification("Steady", isCalm: "s.n > 0", "[.none, .otherEffect, .otherProperty, .otherGuard, .violated]"))
+      """)
+
+  private static func specification(_ name: String, isCalm: String, _ troubles: String) -> String {
+    """
+    struct \(name): Specification {
+      enum Trouble: Enumeration {
+        case none, effect, always, sometimes, constraint, otherEffect, otherProperty, otherGuard, violated
+      }
+      var trouble = Trouble.none
+      struct State: BitwiseCopyable {
+        var n: UInt8 = 0
+        var mark = false
+      }
+      var initial: Initial<State> { State() }
+      var actions: Actions<State> {
+        Action("Wait") { s in s.n < 200 } then: { s in }
+        Action("Up") { s in s.n < 200 } then: { s in
+          s.n += 1
+          s.mark = false
+          if trouble == .effect && s.n >= 100 { s.mark = \(isCalm) }
+          if trouble == .otherEffect && s.n == 100 { s.mark = _isDebugAssertConfiguration() }
         }
-        var trouble = Trouble.none
-        struct State: BitwiseCopyable {
-          var n: UInt8 = 0
-          var mark = false
-        }
-        var initial: Initial<State> { State() }
-        var actions: Actions<State> {
-          Action("Wait") { s in s.n < 200 } then: { s in }
-          Action("Up") { s in s.n < 200 } then: { s in
-            s.n += 1
-            s.mark = false
-            if trouble == .effect && s.n >= 100 { s.mark = isCalm() }
-            if trouble == .otherEffect && s.n == 100 { s.mark = _isDebugAssertConfiguration() }
-          }
-          Action("Restart") { s in s.n == 100 && (trouble == .otherGuard && _isDebugAssertConfiguration()) } then: { s in
-            s.n = 0
-          }
-        }
-        var properties: Properties<State> {
-          Always("calm") { s in s.n < 100 || trouble != .violated && (trouble != .always || isCalm()) }
-          Sometimes("met") { s in s.n >= 100 && (trouble != .sometimes || isCalm()) }
-          Sometimes("there") { s in
-            s.n == 100 || trouble == .otherProperty && s.n == 150 && _isDebugAssertConfiguration()
-          }
-        }
-        func constraint(_ s: State) -> Bool { s.n < 100 || trouble != .constraint || isCalm() }
-        func mayStop(_ s: State) -> Bool { true }
-        static var models: Models {
-          for trouble in Trouble.allCases { Model("\\(trouble)", Shaky(trouble: trouble)) }
+        Action("Restart") { s in s.n == 100 && (trouble == .otherGuard && _isDebugAssertConfiguration()) } then: { s in
+          s.n = 0
         }
       }
+      var properties: Properties<State> {
+        Always("calm") { s in s.n < 100 || trouble != .violated && (trouble != .always || \(isCalm)) }
+        Sometimes("met") { s in s.n >= 100 && (trouble != .sometimes || \(isCalm)) }
+        Sometimes("there") { s in
+          s.n == 100 || trouble == .otherProperty && s.n == 150 && _isDebugAssertConfiguration()
+        }
+      }
+      func constraint(_ s: State) -> Bool { s.n < 100 || trouble != .constraint || \(isCalm) }
+      func mayStop(_ s: State) -> Bool { true }
+      static var models: Models {
+        for trouble in \(troubles) as [Trouble] { Model("\\(trouble)", \(name)(trouble: trouble)) }
+      }
+    }
 
-      """)
+    """
+  }
 
   private static let compiled = Compiled()
 

@@ -30,7 +30,7 @@ import Testing
       var properties: Properties<State> {
         Always("found") { s in names.allSatisfy { s.names.contains($0) == s.keys.contains(key($0)) } }
       }
-      static var models: Models { Model("names", Names()).expects(.holds, distinctStates: 256) }
+      static var models: Models { Model("names", Names()).mayStopAnywhere().expects(.holds, distinctStates: 256) }
     }
     """
 
