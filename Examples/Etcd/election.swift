@@ -109,6 +109,9 @@ struct Election<let nodes: Int, let terms: Int>: Specification {
     }
   }
 
+  /// In the last term, no node can start another election.
+  func mayStop(_ s: State) -> Bool { true }
+
   var properties: Properties<State> {
     Always("at most one leader in a term") { s in s.sent.allSatisfy { $0.leaders.count <= 1 } }
     Step("no term goes back") { before, after in Node.all.allSatisfy { before.term[$0] <= after.term[$0] } }

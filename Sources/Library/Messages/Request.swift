@@ -302,6 +302,8 @@ public struct Request: ReflectedCodable, Sendable {
     public var mutant = 0
     /// The scenario or replay token whose last state the model starts from (`--from`).
     package var start: String?
+    /// A checkpoint belongs to one text of its specification, so its model cannot get this modifier by an edit.
+    package var mayStopAnywhere: Bool = false
 
     public init(
       model: Int, name: String, constants: [Constant] = [], faults: String? = nil, shownValues: [String]? = nil,

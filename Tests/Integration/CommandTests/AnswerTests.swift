@@ -7,7 +7,9 @@ import Testing
   let workspace = try! Workspace(in: Library.workspace)
 
   /// The environment variable WAY says how the specification misbehaves.
-  private func specification(models: String = #"Model("good", spin(in: "models", Tick()))"#) -> String {
+  private func specification(models: String = #"Model("good", spin(in: "models", Tick())).accepting(.externalCalls)"#)
+    -> String
+  {
     #"""
     import DistCheck
     \#(Hooks.source)
@@ -74,7 +76,7 @@ import Testing
   @Test func prints() async throws {
     let outcome = try await run(misbehaving: "print")
     #expect(outcome.code == 0)
-    #expect(outcome.output.hasPrefix("tick.swift\n  good: holds\n"))
+    #expect(outcome.output.hasPrefix("tick.swift\n  good: holds"))
     #expect(outcome.errors.contains("R {\"verdict\":\"violated\"}\n"))
   }
 

@@ -20,8 +20,8 @@ import Testing
         var network = Network<2, Ping>(.unordered.losing)
       }
       var actions: Actions<State> {
+        Action("Lose", losing: \.network)
         if topic == 0 || topic >= 5 {
-          Action("Lose", losing: \.network)
           Action("Send", for: Node.self) { s, n in s.network.send(Ping(to: n)) }
           Action("Hear", receiving: \.network) { s, _ in if !stops || topic == 5 || s.y < 19 { s.y += 1 } }
         } else if topic == 1 || topic == 4 {

@@ -164,7 +164,7 @@ import Testing
       folders.map { $0.appending(path: "swiftc") }.first { FileManager.default.isExecutableFile(atPath: $0.path) })
     try workspace.write(
       "bin/swiftc",
-      "#!/bin/sh\ncase \" $* \" in *\" -Onone \"*) \(script);; esac\nexec '\(compiler.path)' \"$@\"\n",
+      "#!/bin/sh\ncase \" $* \" in *\" -emit-sil \"*) ;; *\" -Onone \"*) \(script);; esac\nexec '\(compiler.path)' \"$@\"\n",
       isExecutable: true)
     return try await workspace.shell(
       "exec \"$distcheck\" counter.swift \(arguments)", environment: environment(workspace))

@@ -163,6 +163,7 @@ import Testing
       """
       #!/bin/sh
       [ "$1" = --version ] && exec '\(real)' --version
+      \(Fixture.writingSIL)
       while [ $# -gt 0 ]; do [ "$1" = -o ] && output="$2"; shift; done
       touch arrived.$$
       until [ "$(ls arrived.* | wc -l)" -ge 10 ]; do sleep 0.05; done

@@ -4,6 +4,16 @@ extension Fixture {
   /// A specification that counts to three, and may stop there.
   static let counter = Fixture(name: "counter.swift", source: counter())
 
+  /// Shell code with which a fake compiler writes as much of the counter's SIL as the command needs.
+  static let writingSIL: String = #"""
+    for file; do
+      case $file in *.sil)
+        printf 'sil_stage canonical\nsil_witness_table Counter: ValueSpecification module CheckedSpecification {\n}\n' > "$file"
+      esac
+    done
+    case " $* " in *" -emit-sil "*) exit; esac
+    """#
+
   /// - Parameters:
   ///   - fields: Extra declarations for the state.
   ///   - members: Extra declarations for the specification.
@@ -113,6 +123,7 @@ extension Fixture {
           Model("small", Constants<2>()).expects(.holds, distinctStates: 32, generatedStates: 121, depth: 7)
           Model("blind", Constants<3>(flag: false))
         }
+        func mayStop(_ s: State) -> Bool { transport == .growing && !s.network.isEmpty }
       }
 
       """)

@@ -70,8 +70,8 @@ import Testing
           // A description names the module, which is another one in flat code.
           case .text: s.note = String(reflecting: quirk)
           case .copies:
-            var all = Array(0..<5_000)
-            for index in all.indices { all = all.map { $0 + index } }
+            var all = Array(repeating: 0, count: 50_000)
+            for number in 0..<100 { all.insert(number, at: 0) }
           }
         }
       }

@@ -93,7 +93,7 @@ import Testing
     Use(
       name: "Equality",
       constants: """
-        struct Note: NetworkMessage { var id = 0, age = 0; static func == (a: Note, b: Note) -> Bool { a.id == b.id } }
+        struct Note: NetworkMessage, Equatable { var id = 0, age = 0; static func == (a: Note, b: Note) -> Bool { a.id == b.id } }
         """, code: "s.isBad = Network<1, Note>(.unordered).contains(Note())"),
   ]
 
@@ -160,8 +160,8 @@ import Testing
         }
         func mayStop(_ s: State) -> Bool { true }
         static var models: Models {
-          Model("bit field", Header(readsBitField: true))
-          Model("padding", Header())
+          Model("bit field", Header(readsBitField: true)).accepting(.externalCalls)
+          Model("padding", Header()).accepting(.externalCalls)
         }
       }
 
@@ -198,7 +198,7 @@ import Testing
 
   @Test(arguments: open) func aReachableInputLeavesTheResultOpen(use: Use, input: String) async throws {
     let outcome = try await run(use.name, "--json")
-    let found = try #require(JSON(parsing: outcome.output)?["hiddenInputs"].array.first)
+    let found = try #require(JSON(parsing: outcome.output)?["hiddenInputs"].array.last)
     let first = try line(of: "struct \(use.name):")
 
     #expect(outcome.code == 20)

@@ -80,7 +80,7 @@ import Testing
       ["}", "enum Message: NetworkMessage {"], section("Message"), ["}", "struct Converted: BitwiseCopyable {"],
       section("State"), ["}", "struct State: Variables { var n = 0 }", "var actions: Actions<State> {"],
       section("the actions").map { $0 + " { _, _ in }" },
-      ["}", "static var models: Models { Model(\"m\", FanOut<3>()) }", "}"],
+      ["}", "static var models: Models { Model(\"m\", FanOut<3>()).mayStopAnywhere() }", "}"],
     ]
     #expect(section("State").count == 4 && section("Message").count == 2 && section("the actions").count == 1)
 

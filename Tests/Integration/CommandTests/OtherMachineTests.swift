@@ -58,6 +58,7 @@ import Testing
       "bin/swiftc",
       #"""
       #!/bin/sh
+      \#(Fixture.writingSIL)
       while [ $# -gt 0 ] && [ "$1" != -o ]; do shift; done
       printf '#!/bin/sh\nexit 127\n' > "$2" && chmod +x "$2"
       """#, isExecutable: true)

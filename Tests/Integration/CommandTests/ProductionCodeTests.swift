@@ -56,6 +56,7 @@ import Testing
           Action("Add", for: ["e", "f", "g"]) { s, name in s.cluster.peers.insert(name) }
         }
         var properties: Properties<State> { Sometimes("grown") { s in s.cluster.peers.count > 4 } }
+        func mayStop(_ s: State) -> Bool { true }
         static var models: Models {
           for use in ["stored", "temporary", "jitter", "0", "1", "2", "3"] { Model(use, Members(use: use)) }
           for use in ["stored jitter", "temporary jitter", "stored field", "stored local"] {
@@ -114,8 +115,8 @@ import Testing
         for expected in [
           "\(cluster):3: action Step: \(order) in Cluster.peers; sort its elements, or add `.accepting(",
           "\(cluster):7: action Step: \(order) that imported code creates",
-          "\(cluster):8: action Step: its result depends on a random number",
-          "\(cluster):8: action Retry: its result depends on a random number",
+          "jitter: fails: action Step: its result changed", "the result can depend on a random number (",
+          "Cluster.swift:8); make the number a parameter",
           "stored field: fails: action Step: \(order); iterate over",
           "stored local: fails: action Step: \(order); iterate over",
           "Sources/Slots/Slots.swift:5: action Step: precondition failure: no slot is free replay",

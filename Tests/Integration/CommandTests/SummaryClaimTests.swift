@@ -16,6 +16,7 @@ import Testing
         Always("quorums meet") { s in !s.done || reads + writes > 3 }
         Always("forgotten") { s in !s.done }
       }
+      func mayStop(_ s: State) -> Bool { s.done }
       static var models: Models {
         Model("read one", Quorums(reads: 1, writes: 3)).checking("quorums meet")
         Model("write one", Quorums(reads: 3, writes: 1)).checking("quorums meet")
@@ -34,9 +35,9 @@ import Testing
 
     struct Disk: Specification {
       var syncs = true
-      struct State: Variables { var lost = false }
+      struct State: Variables { var lost = false, tick = false }
       var actions: Actions<State> {
-        Action("Idle") { s in }
+        Action("Idle") { s in s.tick.toggle() }
         Action("Crash", fault: .crash) { s in s.lost = !syncs }
       }
       var properties: Properties<State> { Always("durable") { s in !s.lost } }
@@ -50,12 +51,12 @@ import Testing
     struct Stairs<let n: Int>: Specification {
       var top = 3, skips = false, logs = false
       typealias Node = ID<Nodes, n>
-      struct State: Variables { var step: Bounded<0, 9> = 0, seen = Node.Map<Bool>(false) }
+      struct State: Variables { var step: Bounded<0, 9> = 0, seen = Node.Map<Bool>(false), tick = false }
       var interchangeable: Interchangeable { Node.self }
       var actions: Actions<State> {
         Action("Up") { s in s.step < top } then: { s in s.step += skips ? 2 : 1 }
         Action("Rest") { s in s.step > 7 } then: { s in }
-        Action("Idle") { s in }
+        Action("Idle") { s in s.tick.toggle() }
       }
       var properties: Properties<State> {
         for k in 1...2 { Always("rule \\(k)") { s in s.step <= top } }

@@ -8,7 +8,8 @@ import Testing
   func resumesToTheCountsOfAWholeSearch(release: Release, kind: String) async throws {
     let workspace = try Workspace()
     try await unpack(kind, of: release, in: workspace)
-    let outcome = try await release.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    // Once two-phase commit has ended, its steps change nothing, which these releases did not call a deadlock.
+    let outcome = try await release.shell(#"distcheck resume "$scratch/saved" --may-stop-anywhere --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
     // TLC and Stateright give these counts for two-phase commit with five resource managers.
@@ -151,7 +152,8 @@ import Testing
       """, workspace, arguments: [folder])
     try #require(unpacked.code == 0, "\(unpacked.errors)")
     try relocate(format: 4, of: .second, in: workspace)
-    let outcome = try await Release.second.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    let outcome = try await Release.second.shell(
+      #"distcheck resume "$scratch/saved" --may-stop-anywhere --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
     #expect(

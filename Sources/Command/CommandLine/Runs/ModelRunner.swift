@@ -23,6 +23,7 @@ struct ModelRunner: Sendable {
   /// The type of model that has an optimised build of its own, such as `Raft<3>`. The other types share a second build,
   /// which is compiled only if needed. If this is nil, one build has all types.
   var firstType: String?
+  var mayStopAnywhere: Bool = false
 
   /// Why the runner has decided against a flat build, if it has.
   private var reasonAgainstFlat: Rewriting?
@@ -143,6 +144,7 @@ struct ModelRunner: Sendable {
       model: model.index, name: model.name, faults: faults, shownValues: shownValues.isEmpty ? nil : shownValues,
       isChanged: !constants.isEmpty || faults != nil || start != nil)
     subject.start = start
+    subject.mayStopAnywhere = mayStopAnywhere
 
     for (name, value) in constants {
       if model.isResizable != false, let index = model.sizes.members.firstIndex(where: { $0.key == name }) {

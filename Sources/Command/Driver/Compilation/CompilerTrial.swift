@@ -216,6 +216,7 @@ package struct CompilerTrial: Sendable {
         Always("stamped") { s in Node.all.allSatisfy { s.count[$0] == 0 || s.stamps[$0][1] == 7 } }
         Always("done") { s in s.sent.allSatisfy { s.count[$0.node] == limit } }
       }
+      func mayStop(_ s: State) -> Bool { s.sent.count == 3 }
       static var models: Models { Model("trial", Trial()).expects(.holds, distinctStates: 125, generatedStates: 376) }
     }
     """

@@ -54,6 +54,8 @@ public struct TransitionSystem {
   /// The steps that the current run has sampled. Each search has its own.
   package var sample: StepSample?
   package var fixedInputs: [FixedInput] = []
+  /// Whether the model has turned the search for deadlocks off.
+  package var mayStopAnywhere: Bool = false
   package var renumber: ((UnsafeMutableRawPointer) -> Void)?
   /// The scenario or replay token whose last state replaces the specification's initial states, if any.
   package var start: String?

@@ -21,7 +21,7 @@ struct StoppingFacts: Equatable {
       || unlessFailing { system.initialStates.allSatisfy { state in evaluating { system.mayStop(state) } } } != true
     result.facts.mayStopEverywhere = !isRestricted
 
-    guard hasPassedDeadlock, result.verdict == .holds else { return }
+    guard hasPassedDeadlock, !system.mayStopAnywhere, result.verdict == .holds else { return }
     result.verdict = .violated
     result.properties[system.properties.count].verdict = .violated
     result.remarks.append(

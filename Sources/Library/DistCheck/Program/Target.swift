@@ -63,6 +63,7 @@ struct Target {
     }
 
     if let budget { model = model.faults(budget) }
+    if subject.mayStopAnywhere { model = model.mayStopAnywhere() }
   }
 
   var budget: FaultBudget? { subject.faults.flatMap { FaultBudget($0) } }

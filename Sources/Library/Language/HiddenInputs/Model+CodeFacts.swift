@@ -10,11 +10,9 @@ extension Model {
   /// What the command has found in the code of this model's specification.
   func facts(about system: TransitionSystem) -> CodeFacts {
     let name = specificationName
-    guard var facts = ProgramTraits.codeFacts.first(where: { $0.specification == name }) else {
-      // What the code reads can then only be watched.
-      _ = (FixedClock.isAvailable, FixedRandomNumbers.areAvailable)
-      return .unknown
-    }
+    // This starts the watch on the code that nobody has read.
+    _ = (FixedClock.isAvailable, FixedRandomNumbers.areAvailable)
+    guard var facts = ProgramTraits.codeFacts.first(where: { $0.specification == name }) else { return .unknown }
     if !system.interchangeable.isEmpty && hasConstantThatOrders(system.interchangeable) {
       facts.identities = CodeFacts.Sight(at: facts.identities?.location)
     }

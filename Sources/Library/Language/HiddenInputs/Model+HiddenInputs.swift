@@ -48,6 +48,10 @@ extension Model {
       comparingCopies { found = check.run(tests) }
     }
     found.uses = uses
+    // Without the list of variables, the tables in global constants keep their order.
+    if system.codeFacts?.orders?.location != nil && ProgramTraits.hasGlobals && GlobalVariables.recorded == nil {
+      budget.note(.init(.globalVariables, .unavailable))
+    }
 
     if repeatsUUIDs { found.warnings.append((location, FixedRandomNumbers.sameUUIDs)) }
     if ProgramTraits.ownsProcess && ce_has_read_starting_time() {

@@ -276,6 +276,7 @@ public struct Model {
 
     system.checksLivenessWithinConstraint = checksLivenessWithinConstraint
     if mayStop { system.mayStop = { _ in true } }
+    system.mayStopAnywhere = mayStop
     for kind in faultBudget.limits.keys.sorted(by: { $0.name < $1.name }) where !system.faultKinds.contains(kind) {
       throw .noSuchFault(kind.name, others: system.faultKinds.map(\.name))
     }

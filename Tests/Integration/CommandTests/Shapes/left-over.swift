@@ -3,18 +3,10 @@ import DistCheck
 // When a large enum changes its case in place, bytes of the old payload stay in memory. Containers must ignore those
 // bytes, so each model has only five states, one for each value of `steps`.
 
-enum Message: NetworkMessage, Equatable {
+enum Message: NetworkMessage {
   case small(UInt32)
   case large(UInt32, InlineArray<40, UInt32>)
   case none
-
-  static func == (left: Message, right: Message) -> Bool {
-    switch (left, right) {
-    case (.small(let a), .small(let b)): a == b
-    case (.none, .none): true
-    default: false
-    }
-  }
 }
 
 @inline(never)

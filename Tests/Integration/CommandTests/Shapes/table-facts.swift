@@ -129,9 +129,9 @@ struct Tree: Specification {
   static var models: Models {
     // There is 1 tree of one node, 2 of two nodes and 3 of three. `joined` can be any subset of the non-root nodes.
     for twist in [Twist.loop, .recursion, .counted] {
-      Model("\(twist)", Tree(twist: twist)).expects(.holds, distinctStates: 1 + 2 * 2 + 3 * 4)
+      Model("\(twist)", Tree(twist: twist)).mayStopAnywhere().expects(.holds, distinctStates: 1 + 2 * 2 + 3 * 4)
     }
-    Model("outside", Tree(twist: .outside)).expects(.violates("sound"))
+    Model("outside", Tree(twist: .outside)).mayStopAnywhere().expects(.violates("sound"))
   }
 }
 
@@ -216,7 +216,7 @@ struct Undo: Specification {
   }
   static var models: Models {
     for limit in [0, 2] {
-      Model("undo below \(limit)", Undo(limit: limit)).expects(.holds, distinctStates: 256 >> limit)
+      Model("undo below \(limit)", Undo(limit: limit)).mayStopAnywhere().expects(.holds, distinctStates: 256 >> limit)
     }
   }
 }
@@ -278,8 +278,8 @@ struct Digits: Specification {
     Always("short") { s in String(s.number[0].value * s.number[1].value).count <= longest }
   }
   static var models: Models {
-    Model("digits", Digits()).expects(.holds, distinctStates: 121, generatedStates: 463).nightly()
-    Model("long digits", Digits(longest: 2)).expects(.violates("short")).nightly()
+    Model("digits", Digits()).mayStopAnywhere().expects(.holds, distinctStates: 121, generatedStates: 463).nightly()
+    Model("long digits", Digits(longest: 2)).mayStopAnywhere().expects(.violates("short")).nightly()
   }
 }
 

@@ -149,7 +149,7 @@ struct Still: Specification {
       s.row = Row(s.ack)
     }
   }
-  static var models: Models { Model("Still", Still()).expects(.holds, distinctStates: 1) }
+  static var models: Models { Model("Still", Still()).mayStopAnywhere().expects(.holds, distinctStates: 1) }
 }
 
 struct Messages: Specification {

@@ -195,6 +195,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   @Option(help: .hidden)
   var resumeFrom: String?
+  var resumesWithoutDeadlocks: Bool = false
 
   @Flag(help: "Also check the models that are marked as nightly, which are skipped by default because they are slow.")
   var nightly = false

@@ -35,6 +35,7 @@ struct CheckJob: Sendable {
   let companions: [String]
   let faults: String?
   let start: String?
+  let mayStopAnywhere: Bool
   let shownValues: [String]
 
   // MARK: The builds
@@ -79,6 +80,7 @@ struct CheckJob: Sendable {
     companions = command.compilation.companions
     faults = command.environment.faults
     start = command.start.name
+    mayStopAnywhere = command.resumesWithoutDeadlocks
     shownValues = command.show.names
 
     search = command.request

@@ -59,6 +59,7 @@ struct PreparedFile {
       file, optimization: job.optimization, kind: job.optionNeedingOptimization.map { _ in .optimized },
       purpose: job.optionNeedingOptimization, faults: job.faults, shownValues: job.shownValues, start: job.start,
       acceptsGenericCode: !job.needsSpecializedCode)
+    runner.mayStopAnywhere = job.mayStopAnywhere
     if job.goal == .search { runner = runner.preferringFlatBuild(unless: job.optionAgainstFlatBuild) }
     guard job.optimization == .auto, !runner.builds.isCached(runner.firstBuild) else { return (runner, false) }
 

@@ -43,6 +43,9 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   @Flag(help: "Do not check whether an unoptimised build of the specification gives the same results.")
   var noSelfCheck = false
 
+  @Flag(help: "Do not look for deadlocks, as if the model had .mayStopAnywhere().")
+  var mayStopAnywhere = false
+
   @OptionGroup var json: JSONFlag
 
   @OptionGroup var exports: ExportOptions
@@ -61,6 +64,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     let checkpoint = try SavedSearch(folder: folder, isTrusted: trust)
     var check = try CheckCommand.parse(checkpoint.arguments + ["--", checkpoint.path])
     check.resumeFrom = folder
+    check.resumesWithoutDeadlocks = mayStopAnywhere
     check.distributed = distributed
     check.threads = threads
     check.timeout.limit = timeout.limit
