@@ -170,7 +170,7 @@ extension RaftProtocol {
 
     // No server has to time out or to send requests. So a stale server may hear of the newer term only in a reply.
     Model("only replies bring the newer term", Raft<3>(maxEntries: 0, claimsStaleServersLearn: true))
-      .fairness(.none, of: "Timeout", "RequestVote", "AppendEntries")
+      .fairness(.none, of: "Timeout", "RequestVote", "AppendEntries").livenessWithinConstraint()
       .checking("a stale leader or candidate learns the newer term")
 
     // For `prove --any-size`: any number of servers, terms, entries, messages and restarts. The model has no state
