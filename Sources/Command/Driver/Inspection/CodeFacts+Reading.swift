@@ -31,7 +31,12 @@ extension CodeFacts {
   private mutating func addIdentities(_ reach: CodeReach, _ search: WalkSearch) {
     // The ordinals of the user's finite types are tested before the search, and links only divide a network.
     let entries = reach.entries.filter { entry in
-      !["Finite.", "Enumeration.", "ValueMessage.", "LayoutDescribing."].contains(where: entry.requirement.begins)
+      // No search evaluates the checks of a scenario, or lemmas.
+      if let use = entry.use, use.isCall, use.callee.isOfLibrary, ["Check", "Inductive"].contains(use.callee.member) {
+        return false
+      }
+      return !["Finite.", "Enumeration.", "ValueMessage.", "LayoutDescribing."].contains(
+        where: entry.requirement.begins)
     }
     // The search evaluates properties just outside the state constraint too, where only the other actions lead.
     let hasConstraint = entries.contains { $0.requirement.hasSuffix(".constraint") && !$0.function.references.isEmpty }
