@@ -23,6 +23,12 @@ struct Program {
     if case .replay = task { UnusedLink.isRefused = false }
     let sharesVariables = ProgramTraits.codeFacts.contains { $0.hiddenInputs.contains { $0.input == .variable } }
     if ProgramTraits.hasGlobals || sharesVariables { GlobalVariables.record() }
+    // Each of the distributed searches gets its own record.
+    if case .distribute = task { return try perform(task, in: world) }
+    try AmbientReads.recording { () throws(Event.Failure) in try perform(task, in: world) }
+  }
+
+  private func perform(_ task: Request.Task, in world: Communicator?) throws(Event.Failure) {
     switch task {
     case .list: list(try models())
     case .distribute(let distribution): distribute(distribution)
@@ -155,9 +161,7 @@ struct Program {
       guard world.sum(ce_interrupted() ? 1 : 0) == 0 else { break }
       ProgramNumbers.reset()
       do {
-        try AmbientReads.recording { () throws(Event.Failure) in
-          try run(.check(search.subject, search.check), in: world)
-        }
+        try run(.check(search.subject, search.check), in: world)
       } catch  where world.rank > 0 {
         Checker.decline(world, because: error.message + (error.fault ?? ""))
       } catch { channel.send(.failed(error)) }
