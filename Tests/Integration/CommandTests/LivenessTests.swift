@@ -364,7 +364,8 @@ import Testing
     #expect(
       strict.output.contains("leaves the state constraint before it has satisfied \"stopped\""), "\(strict.output)")
     #expect(
-      strict.output.contains(/Tick × [6-9]\n/) && strict.output.contains("add .livenessWithinConstraint() to the model"))
+      strict.output.contains(/Tick × [6-9]\n/) && strict.output.contains("add .livenessWithinConstraint() to the model")
+    )
   }
 
   @Test(.serialized, arguments: [[], ["--strategy", "depth-first"], ["--lossy", "bitstate"]])
