@@ -35,6 +35,22 @@ extension SaturatedSearch {
     return records
   }
 
+  /// The states in which a finished search has run the specification's code: each core, alone and with each message that
+  /// may be in flight there.
+  package var evaluatedStates: AnySequence<[UInt64]> { AnySequence((0..<coreCount).lazy.flatMap(states(ofCore:))) }
+
+  @inline(never)
+  private func states(ofCore number: Int) -> [[UInt64]] {
+    var core = [UInt64](repeating: 0, count: networks.stateWords)
+    graph.unpack(number, into: &core)
+    return [core]
+      + (0..<messages.count).filter { store.possible.contains($0, in: number) }.map { message in
+        var state = core
+        networks.insert(messages.records[message], into: &state)
+        return state
+      }
+  }
+
   /// The cores on the way to a stored state. Under symmetry, they are permuted so that a step leads from each to the next.
   @_optimize(none)
   package func cores(leadingTo state: Int) -> [[UInt64]] {

@@ -99,7 +99,7 @@ package final class SaturatedSearch {
     chunks = (0..<4 * thresholds.saturationChunk).map { _ in Chunk() }
   }
 
-  package func deallocate() {
+  deinit {
     for worker in workers { worker.deallocate() }
     frontier.deallocate()
     nextFrontier.deallocate()

@@ -93,10 +93,8 @@ public struct Checker {
     if options.networkSets.use == .always, let reason = plan.reason(against: .networkSets) {
       result.facts.networkSets = NetworkSetStatistics(obstacle: .init(reason: reason))
     }
-    result.facts.isSymmetrySampled =
-      plan.isOn(.symmetry) && plan.isOn(.anyMessages) && system.codeFacts?.identities != nil
     if result.isComplete && !plan.isOn(.anyMessages) && system.codeFacts?.orders != nil {
-      result.searched = systemWithAllSteps
+      result.searched = .reachable(in: systemWithAllSteps)
     }
     if options.tables.use == .always, !plan.isOn(.stepCache), let reason = plan.reason(against: .tables) {
       result.facts.tables = TableStatistics(obstacle: reason)

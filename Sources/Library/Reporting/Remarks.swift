@@ -34,9 +34,6 @@ struct Remarks {
     if report.scenario != nil {
       return remarks + (report.facts.hiddenInputs.map(\.note) + report.facts.unfinishedWork.notes).map(style.dim)
     }
-    if report.verdict == .holds && report.facts.isSymmetrySampled {
-      note("symmetry was tested on only a sample of the states, which includes the first steps of every action")
-    }
     remarks += temporalRemarks()
     remarks += report.specificationNotes.map(style.dim)
     if !report.omissions.isEmpty { remarks += (["not modelled:"] + report.omissions.map { "  \($0)" }).map(style.dim) }

@@ -32,7 +32,6 @@ extension Report: JSONRecord {
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
     .sparse("unselected", \.facts.unselected), .sparse("declared", \.declaredProperties),
     .sparse("cores", \.facts.coreCount),
-    .sparse("symmetrySampled", \.facts.isSymmetrySampled) { $0.facts.isSymmetrySampled },
     .sparse("hiddenInputs", \.facts.hiddenInputs),
     .sparse("unfinishedWork", \.facts.unfinishedWork), .sparse("sideSeconds", \.facts.sideSeconds),
     .sparse("plan", \.facts.plan), .sparse("flatCollections", \.facts.rewriting),

@@ -58,6 +58,11 @@ import Testing
     ),
     (
       Use(
+        name: "PathWrite", constants: #"final class Slot { var calls = 0 }; let slot = Slot(), path = \Slot.calls"#,
+        code: "slot[keyPath: path] = 7; s.isBad = slot.calls > 9"), "variable"
+    ),
+    (
+      Use(
         name: "Captured", constants: "let next: () -> Int = { var calls = 0; return { calls += 1; return calls } }()",
         code: "s.isBad = next() > 1_000_000"), "variable"
     ),

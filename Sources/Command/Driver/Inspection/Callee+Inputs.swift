@@ -29,6 +29,8 @@ extension Callee {
     return trustsUnknown && !symbol.includes("Foundation") ? nil : .externalCall
   }
 
+  var path: String { owner.isEmpty ? "\(member)" : "\(owner).\(member)" }
+
   /// Whether the function's arguments can have no effect on a result.
   var onlyPrints: Bool {
     guard owner.isEmpty else {
@@ -43,6 +45,12 @@ extension Callee {
     guard !symbol.isEmpty else { return owner.begins(with: "NS") }
     return symbol.begins(with: "$sSo") || !symbol.begins(with: "$s") && !symbol.begins(with: "swift_")
       || ["Foundation", "8Dispatch", "5Glibc", "6Darwin", "4Musl"].contains(where: symbol.includes)
+  }
+
+  /// Whether the function belongs to a Swift module whose code has not been read, and which is not one of the toolchain's.
+  var isOfDependency: Bool {
+    let isStandard = symbol.isEmpty || ["$ss", "$sS", "swift_"].contains(where: symbol.begins)
+    return isForeign && !isStandard && !isOfLibrary && !isOfSystem && !onlyPrints && !name.begins(with: "thunk for ")
   }
 
   private var readsClock: Bool {

@@ -21,7 +21,7 @@ extension CodeFacts {
   }
 
   private mutating func addOrders(_ reach: CodeReach, _ search: WalkSearch) {
-    orders = Self.sight(of: search, from: reach.entries, reach)
+    orders = Self.sight(of: search, from: reach.searchedEntries, reach)
     // The initial states are few, and are compared as a whole.
     guard let walk = search.firstWalk(in: reach.constants + reach.declarations) else { return }
     hasOrdersInSetup = true
@@ -30,13 +30,8 @@ extension CodeFacts {
 
   private mutating func addIdentities(_ reach: CodeReach, _ search: WalkSearch) {
     // The ordinals of the user's finite types are tested before the search, and links only divide a network.
-    let entries = reach.entries.filter { entry in
-      // No search evaluates the checks of a scenario, or lemmas.
-      if let use = entry.use, use.isCall, use.callee.isOfLibrary, ["Check", "Inductive"].contains(use.callee.member) {
-        return false
-      }
-      return !["Finite.", "Enumeration.", "ValueMessage.", "LayoutDescribing."].contains(
-        where: entry.requirement.begins)
+    let entries = reach.searchedEntries.filter { entry in
+      !["Finite.", "Enumeration.", "ValueMessage.", "LayoutDescribing."].contains(where: entry.requirement.begins)
     }
     // The search evaluates properties just outside the state constraint too, where only the other actions lead.
     let hasConstraint = entries.contains { $0.requirement.hasSuffix(".constraint") && !$0.function.references.isEmpty }
@@ -65,10 +60,8 @@ extension CodeFacts {
     for entry in entries where search.firstWalk(in: reach.reached(from: [entry.function])) != nil {
       let member = entry.requirement.after(".")
       let use = entry.use.flatMap { $0.isCall ? $0 : nil }
-      // These two predicates are always tested. Only proofs evaluate lemmas.
-      if member == "mayStop" || member == "constraint" && !isAboutOutside || use?.callee.member == "Inductive" {
-        continue
-      }
+      // These two predicates are always tested.
+      if member == "mayStop" || member == "constraint" && !isAboutOutside { continue }
       // A closure that a step makes is a part of that step.
       if let maker = entry.use?.function, !reach.setup.contains(maker), reach.steps.contains(maker) { continue }
 

@@ -58,6 +58,14 @@ final class CodeReach {
     steps = reached(from: entries.map(\.function))
   }
 
+  /// No search evaluates the checks of a scenario, or lemmas.
+  var searchedEntries: [Entry] {
+    entries.filter { entry in
+      guard let use = entry.use, use.isCall, use.callee.isOfLibrary else { return true }
+      return !["Check", "Inductive"].contains(use.callee.member)
+    }
+  }
+
   var setup: [CodeFunction] { (initial + constants + declarations).withoutRepetitions }
 
   /// The functions that can run once one of these has been called during a search.

@@ -22,6 +22,18 @@ struct HiddenInputSearch {
         facts.printedInputs.append(use.input)
       }
     }
+    facts.unreadCall = unreadCall
+  }
+
+  private var unreadCall: HiddenInputUse? {
+    guard reach.code.importsPackage else { return nil }
+    let call = reach.steps.lazy.flatMap(\.calls).first { call in
+      let callee = call.callee
+      let isUnread =
+        callee.isOfDependency || callee.input(signature: call.signature, trustsUnknown: false) == .externalCall
+      return isUnread && influence.canAffectResult(call)
+    }
+    return call.map { source(.externalCall, named: $0.callee.path, at: $0).use }
   }
 
   private func source(_ input: HiddenInput, named name: String?, at instruction: CodeInstruction) -> Source {
@@ -39,9 +51,8 @@ struct HiddenInputSearch {
       // A lock inside imported code protects that code's own values as often as shared ones.
       if input == .variable && !isMadeInSetup(callee.owner) { return nil }
 
-      let path = callee.owner.isEmpty ? "\(callee.member)" : "\(callee.owner).\(callee.member)"
-      return source(
-        input, named: input == .externalCall ? path : input == .variable ? "a \(callee.owner)" : nil, at: call)
+      let name = input == .externalCall ? callee.path : input == .variable ? "a \(callee.owner)" : nil
+      return source(input, named: name, at: call)
     }
     // The operations of an `Atomic` or a `Mutex`, and key paths to `hashValue`, are not calls.
     let others = function.instructions.compactMap { instruction -> Source? in
@@ -61,23 +72,33 @@ struct HiddenInputSearch {
 
   private var sourcesOfVariables: [Source] {
     let accesses = reach.steps.flatMap(\.accesses)
-    let changed = Set(accesses.filter(\.isChange).map(\.variable)).filter(outlastsSteps)
+    let written = classesWrittenByKeyPaths
+    func isChanged(_ variable: OutsideVariable) -> Bool {
+      if case .property(let name) = variable.kind { written.contains(name) } else { false }
+    }
+    let changed = Set(accesses.filter { $0.isChange || isChanged($0.variable) }.map(\.variable)).filter(outlastsSteps)
     return accesses.filter { changed.contains($0.variable) }.map { variable, access, _ in
       let name = variable.kind == .pointee ? "memory behind a pointer or a Mutex" : "the variable \(variable.name)"
       return source(.variable, named: name, at: access)
     }
   }
 
-  /// The runtime applies a key path, so the code does not name the property that changes.
-  private var sourcesOfKeyPaths: [Source] {
-    let calls = reach.steps.flatMap(\.calls).filter {
-      $0.callee.symbol.begins(with: "swift_") && $0.callee.symbol.hasSuffix("KeyPath")
+  /// The runtime applies a key path, so the code names only the class whose property changes.
+  private var classesWrittenByKeyPaths: Set<Substring> {
+    Set(keyPathCalls.filter { $0.call.callee.symbol.includes("ReferenceWritable") }.map(\.root).filter(isMadeInSetup))
+  }
+
+  private var keyPathCalls: [(call: CodeInstruction, root: Substring)] {
+    reach.steps.flatMap(\.calls).compactMap { call in
+      guard call.callee.symbol.begins(with: "swift_"), call.callee.symbol.hasSuffix("KeyPath") else { return nil }
+      return call.substitutions.first?.type.pieces(".").last.map { (call, $0.before("<")) }
     }
-    let objects = calls.filter { $0.callee.symbol.includes("ReferenceWritable") }
-      .compactMap { $0.substitutions.first?.type }.filter { isMadeInSetup($0.before("<").identifiers.last ?? "") }
-    return calls.compactMap { call in
-      guard let type = call.substitutions.first?.type, objects.contains(type) else { return nil }
-      return source(.variable, named: "a property of \(type)", at: call)
+  }
+
+  private var sourcesOfKeyPaths: [Source] {
+    let written = classesWrittenByKeyPaths
+    return keyPathCalls.filter { written.contains($0.root) }.map { call, root in
+      source(.variable, named: "a property of \(root)", at: call)
     }
   }
 

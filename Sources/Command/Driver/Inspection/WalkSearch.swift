@@ -130,11 +130,8 @@ final class WalkSearch {
     let callee = call.callee
     guard callee.isForeign, !callee.isOfLibrary, !callee.onlyPrints else { return false }
     guard case .tables = subject else { return callee.owner.begins(with: "JSON") }
-    let isStandard =
-      callee.symbol.isEmpty || ["$ss", "$sS", "swift_"].contains(where: callee.symbol.begins)
-      || callee.name.begins(with: "thunk for ")
     return callee.owner.begins(with: "JSON") || callee.owner.begins(with: "PropertyList")
-      || reach.code.importsPackage && !isStandard && !callee.isOfSystem
+      || reach.code.importsPackage && callee.isOfDependency
   }
 
   /// Whether a call gets an ordered value as a sequence, or is a method of one.

@@ -82,10 +82,9 @@ extension FileResults {
   /// Sentences that name the models that override fairness or assume symmetry, for a summary that does not list each
   /// model.
   var assumptions: [String] {
-    let isSampled = holding.contains { models[$0].report!.facts.isSymmetrySampled }
-    return sentence("Different fairness is assumed", withOtherFairness)
+    sentence("Different fairness is assumed", withOtherFairness)
       + sentence(
-        isSampled ? "Symmetry was tested on a sample, and is assumed" : "Symmetry is assumed",
+        "Symmetry is assumed",
         holding.filter { models[$0].report!.reductions.contains("symmetry") })
   }
 

@@ -167,8 +167,8 @@ public struct CheckResult {
   /// `property "calm"`.
   public var unfinished: String?
   package var remarks: [(location: SourceLocation, text: String)] = []
-  /// The system that was searched, as long as its states may still have to be tested in other iteration orders.
-  package var searched: TransitionSystem?
+  /// The states that were searched, as long as they may still have to be tested in other iteration orders.
+  package var searched: HiddenInputs.SearchedStates?
   package var omissions: [Omission] = []
   /// The steps that the search has sampled, until they have been tested for hidden inputs.
   package var sample: StepSample?

@@ -4,11 +4,17 @@ package struct HiddenInputs {
   package typealias Test = (Scope, StepSample?, SideBudget) -> HiddenInputs
   package typealias Remark = (location: SourceLocation, text: String)
 
+  package enum SearchedStates {
+    case reachable(in: TransitionSystem)
+    /// These need not be reachable, so they have no traces.
+    case listed(AnySequence<[UInt64]>)
+  }
+
   package enum Scope {
     /// The reachable states, or some of them and the run's `StepSample`.
     case reachable
-    /// The same, but code that can see an iteration order is tested in all states of the system that was searched.
-    case searched(TransitionSystem)
+    /// The same, but code that can see an iteration order is tested in all states of the search.
+    case searched(SearchedStates)
     /// Only the run's `StepSample`.
     case visited
     /// The same, and only `TakenInstances`.

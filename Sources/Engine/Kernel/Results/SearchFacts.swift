@@ -51,8 +51,6 @@ package struct SearchFacts: Equatable, Sendable {
   package var fixedInputs: [FixedInput] = []
   /// The hidden inputs that the code can read, and that the model has not accepted.
   package var hiddenInputs: [HiddenInputUse] = []
-  /// Whether the search used symmetry, and tested it on only some of the states in which the code could break it.
-  package var isSymmetrySampled: Bool = false
   package var unfinishedWork: [SideWork.Unfinished] = []
   /// The time of all side work, if the run was long enough for that to be limited to a share.
   package var sideSeconds: Double?

@@ -33,6 +33,8 @@ package struct CodeFacts: Equatable, Sendable {
   package var isKnown: Bool = true
 
   package var hiddenInputs: [HiddenInputUse] = []
+  /// A call of a fetched dependency or a C target. Its reads of clocks and random numbers can only be watched.
+  package var unreadCall: HiddenInputUse?
   /// The inputs that a step reads only to print them.
   package var printedInputs: [HiddenInput] = []
 

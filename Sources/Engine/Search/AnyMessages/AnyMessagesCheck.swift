@@ -2,6 +2,7 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSaturation
+import DistCheckSymmetry
 import DistCheckSystem
 
 /// Checks a system with any number of messages in flight. It runs a `SaturatedSearch`, and confirms each finding by
@@ -64,7 +65,6 @@ final class AnyMessagesCheck {
     defer {
       _ = ce_work_for(before)
       watchdog.end()
-      search.deallocate()
       control.deallocate()
     }
 
@@ -81,6 +81,7 @@ final class AnyMessagesCheck {
     if result.fault == nil { test(samples, after: ending) }
     conclude(after: ending)
     addCounts()
+    if result.isComplete && system.codeFacts?.orders != nil { result.searched = .listed(search.evaluatedStates) }
     return result
   }
 
@@ -195,9 +196,20 @@ final class AnyMessagesCheck {
 
   // MARK: The result
 
+  private var asymmetryOfSuspectParts: Flaw? {
+    guard let check = system.symmetry.flatMap({ SymmetryCheck.forSuspectParts($0, system) }) else { return nil }
+    defer { check.deallocate() }
+    for state in search.evaluatedStates {
+      if control.pointee.isStopped { break }
+      if let flaw = check.asymmetry(of: state, thorough: true, seed: nil) { return flaw }
+    }
+    return nil
+  }
+
   private func test(_ samples: SaturationSamples, after ending: SaturatedSearch.Ending) {
     // Skip the symmetry test after a violation, because the replay has already confirmed the counterexample.
     var flaw = samples.flawOfSpecification(testsSymmetry: result.violated.isEmpty)
+    if flaw == nil && ending == .complete && result.violated.isEmpty { flaw = asymmetryOfSuspectParts }
     if flaw == nil && ending == .inconsistent {
       flaw = Flaw(
         place: "the specification",

@@ -22,6 +22,7 @@ final class QuotientSearch<Store: NumberedStore> {
   let product: QuotientProduct<Store>
   private let steps: LiftedSteps<Store>
   private let images: ConditionImages?
+  private let hasSuspectCode: Bool
   /// Called periodically with the bytes in use. Returns true if the search should give up.
   private let shouldStop: (Int) -> Bool
   private var conditions: FairnessConditions { steps.conditions }
@@ -37,6 +38,7 @@ final class QuotientSearch<Store: NumberedStore> {
     product = try QuotientProduct(property.automaton, property.conditions, expansion)
     steps = LiftedSteps(product, property.conditions, symmetry)
     images = ConditionImages(expansion.system, symmetry, property.conditions)
+    hasSuspectCode = expansion.system.codeFacts?.identities != nil
     self.shouldStop = shouldStop
   }
 
@@ -96,9 +98,9 @@ final class QuotientSearch<Store: NumberedStore> {
 
     while let point = open.popLast() {
       if shouldStop(product.byteCount + 256 * frames.count) { throw .stopped }
-      // Test symmetry on every state at first, and later only on a sample, as the main search does.
+      // If no code can tell identities apart, a sample is enough to guard against a mistake in that analysis.
       liftedCount += 1
-      let isTested = liftedCount <= 2_000 || liftedCount & 63 == 0
+      let isTested = hasSuspectCode || liftedCount <= 2_000 || liftedCount & 63 == 0
       guard !isTested || images.isEquivariant(in: point.state, steps.scan) else { throw .symmetry }
 
       let (edges, enabled) = steps.expand(point) { members[$0] == componentCount }

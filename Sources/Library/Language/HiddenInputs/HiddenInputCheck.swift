@@ -33,8 +33,8 @@ final class HiddenInputCheck {
     case bitFields
     /// The constants and the initial states in other orders, and also the states of the sample if that is wanted.
     case iterationOrder(inSample: Bool)
-    /// The code that can see an order, in every state of a system.
-    case allOrders(TransitionSystem, CodeFacts.Sight)
+    /// The code that can see an order, in every state of a search.
+    case allOrders(HiddenInputs.SearchedStates, CodeFacts.Sight)
 
     var work: SideWork {
       switch self {
@@ -129,7 +129,7 @@ final class HiddenInputCheck {
     case .bitFields: try BitFieldCheck(self).run()
     case .iterationOrder(let inSample): try testOrder { check throws(Difference) in try check.run(inSample: inSample) }
     case .allOrders(let searched, let sight):
-      try testOrder { check throws(Difference) in try check.run(inAllStatesOf: searched, sight) }
+      try testOrder { check throws(Difference) in try check.run(inAllOf: searched, sight) }
       if limit.isReached { found.warnings.append((sight.location ?? model.location, Self.adviceOnSlowOrders)) }
     }
   }

@@ -112,7 +112,10 @@ extension TransitionSystem {
   package var unacceptedInputs: [HiddenInputUse] {
     guard let codeFacts else { return [] }
     // Imported code may well have a read that this model never gets to. So what it does is watched, where that is possible.
-    let reachable = codeFacts.hiddenInputs.filter { !$0.isImported || !$0.input.canBeWatched }
+    var reachable = codeFacts.hiddenInputs.filter { !$0.isImported || !$0.input.canBeWatched }
+    if let call = codeFacts.unreadCall, !HiddenInput.clock.canBeWatched || !HiddenInput.randomNumber.canBeWatched {
+      reachable.append(call)
+    }
     var read = AmbientReads.all.filter { $0.isInImportedCode || !codeFacts.printedInputs.contains($0.input) }
     if AmbientReads.hasReadOfAnotherProcess && !AmbientReads.hasOwnRead && codeFacts.printedInputs.isEmpty {
       read.append(HiddenInputUse(.externalCall, name: "a clock or a random number generator in another rank"))

@@ -70,20 +70,31 @@ final class OrderCheck {
     noteGaps()
   }
 
-  func run(inAllStatesOf searched: TransitionSystem, _ sight: CodeFacts.Sight) throws(HiddenInputCheck.Difference) {
+  func run(inAllOf searched: HiddenInputs.SearchedStates, _ sight: CodeFacts.Sight) throws(HiddenInputCheck.Difference)
+  {
     // If the code has not been read, only the sample tells whether there is anything to test.
-    guard !check.hasTestedAllOrders, check.hasSeenTables || searched.codeFacts?.isKnown == true else { return }
+    guard check.hasSeenTables || check.system.codeFacts?.isKnown == true else { return }
+    // A list can have states that the sample of reachable states lacks.
+    if case .reachable = searched, check.hasTestedAllOrders { return }
     check.willTestAllStates()
     try coverConstants()
 
     let focus = focus(on: sight)
-    try ReachableStates(of: searched).forEach(until: check.limit) { state, path throws(Difference) in
-      let entry = StateSample.Entry(state: check.system.state(from: state), focus: focus) { [system = check.system] in
-        unlessFailing { try? Trace(path(), of: system) }
-      }
-      check.sample = StateSample(only: entry)
-      try test(state: 0)
+    func test(_ state: [UInt64], trace: @escaping () -> Trace?) throws(Difference) {
+      check.sample = StateSample(only: .init(state: check.system.state(from: state), focus: focus, trace: trace))
+      try self.test(state: 0)
       testedCount += 1
+    }
+    switch searched {
+    case .reachable(let system):
+      try ReachableStates(of: system).forEach(until: check.limit) { state, path throws(Difference) in
+        try test(state) { [plain = check.system] in unlessFailing { try? Trace(path(), of: plain) } }
+      }
+    case .listed(let states):
+      for state in states {
+        if check.limit.isReached { break }
+        try test(state) { nil }
+      }
     }
     noteGaps()
   }
