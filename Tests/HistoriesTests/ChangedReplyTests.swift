@@ -32,7 +32,7 @@ import Testing
 
     switch type {
     case .register: return register
-    case .casRegister:
+    case .casRegister, .versioned:
       return register
         + [3 - a, new].map { to in call("cas [\(a) \(to)]", { $0.last == a ? [to] : $0 }) { $0.last == a } }
     case .kv:

@@ -20,6 +20,8 @@ final class HistoryChecker {
   private lazy var otherOrders: [(checker: HistoryChecker, question: HistoryGap)] = history.unusedTimes.compactMap {
     times in times.sorting(history).map { (HistoryChecker($0), times.question) }
   }
+  private lazy var otherVersionReadings: [(checker: HistoryChecker, question: HistoryGap)] =
+    history.otherVersionReadings.map { (HistoryChecker($0.history), $0.question) }
 
   fileprivate static let nothingRead: String = "nothing was read, so the history has no results to check"
   private static let noBeginnings = "the file has only completions, and does not say when operations began"
@@ -44,6 +46,13 @@ final class HistoryChecker {
     if case .unknown = verdict { return verdict }
 
     var gaps: [HistoryGap] = []
+    for (checker, question) in verdict.isHolding ? [] : otherVersionReadings {
+      let other = checker.confirmedVerdict(for: model, isStopped)
+      if other.isOpen { return other }
+      guard other.isHolding else { continue }
+      gaps.append(question)
+      break
+    }
     for (checker, question) in lattice[model]?.needsRealTime != false ? otherOrders : [] {
       let other = checker.confirmedVerdict(for: model, isStopped)
       if other.isOpen, isStopped() { return other }
@@ -275,7 +284,7 @@ extension RecordedHistory {
         workload != nil
           || operations.contains {
             $0.span.outcome == .ok
-              && ($0.answer != Names.none
+              && ($0.answer != Names.none || type == .versioned && ($0.condition != nil || $0.version >= 0)
                 || ![.write, .append, .add, .remove, .put, .increment].contains(Effect($0).kind))
           }
       case .registerTransactions(let transactions), .listTransactions(let transactions):

@@ -261,7 +261,7 @@ extension HistoryCommand: GroupsOptions {
     "MOST USED": [.model, .join, .svg, .html, .json, .timeout],
     "HOW TO READ THE FILE": [
       .type, .field, .function, .keys, .initial, .timeUnit, .cells, .error, .ignore, .ignoreReply, .allow, .truncated,
-      .negativeBalances, .object,
+      .versions, .negativeBalances, .object,
     ],
     "REPORTS FOR CI": OptionGroups.reportsForCI,
   ]

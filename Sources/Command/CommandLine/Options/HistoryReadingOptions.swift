@@ -35,6 +35,16 @@ struct HistoryReadingOptions: ParsableArguments {
       valueName: "kind"))
   var cells: ReadingOptions.Cells?
 
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp(
+      """
+      How the store chooses versions (counter, increasing or opaque), or what a placeholder in a condition means \
+      (absent, any or version), as in 0=absent. Repeatable.
+      """,
+      valueName: "kind"))
+  var versions: [String] = []
+
   @Option(help: ArgumentHelp("The unit of the times that are numbers.", valueName: "unit"))
   var timeUnit: ReadingOptions.TimeUnit?
 
@@ -115,6 +125,12 @@ struct HistoryReadingOptions: ParsableArguments {
     for text in fields where Self.halves(text).map({ Self.roles.contains($0.left) }) != true {
       throw ValidationError("--field \(text): write FIELD=NAME, where FIELD is one of \(Self.fieldNames)")
     }
+    var versionOptions = VersionOptions()
+    for text in versions where !versionOptions.add(text) {
+      throw ValidationError(
+        "--versions \(text): write one of counter, increasing and opaque, or one meaning for each placeholder, "
+          + "as in 0=absent, 0=any or 0=version")
+    }
     for name in acknowledged where !ReadingOptions.functionNames.contains(name) {
       throw ValidationError("--ignore-reply \(name): unknown function; use a name such as add or remove")
     }
@@ -131,6 +147,7 @@ struct HistoryReadingOptions: ParsableArguments {
     options.workload = object == nil ? type.flatMap { RecordedHistory.Workload(rawValue: $0) } : .object
     options.initial = initial
     options.cells = cells
+    for text in versions { _ = options.versions.add(text) }
     options.timeUnit = timeUnit
     options.keys = keys.flatMap { ReadingOptions.Keys(rawValue: $0) }
     for (role, name) in fields.compactMap(Self.halves) { options.setField(role, to: name) }

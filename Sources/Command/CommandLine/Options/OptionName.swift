@@ -10,7 +10,7 @@ enum OptionName: String, CaseIterable, CustomStringConvertible {
   case pattern, plot, precision, problems, property, reduce, replay, replyTimeout, safety, sarif, save, scheduler
   case seed, selfCheck, separate, shard, show, sieve, smt, spill, statistics, storage, strategy, strict, stub, svg
   case symmetry, tables, terminal, threads, timeUnit, timeout, tour, traceFormat, traceTo, truncated, type, verbose
-  case walks, weight, whyLarge, whyNot, with, witness
+  case versions, walks, weight, whyLarge, whyNot, with, witness
 
   var description: String {
     self == .constants ? "-D" : "--" + rawValue.map { $0.isUppercase ? "-\($0.lowercased())" : "\($0)" }.joined()

@@ -18,6 +18,7 @@ struct CheapCheck {
 
   static var singleSession: CheapCheck { CheapCheck { objects, _ in SingleSessionCheck(objects: objects).violation() } }
   static var weakerModel: CheapCheck { CheapCheck { SequentialCheck(objects: $0).weakerModelViolation(isStopped: $1) } }
+  static var versionOrder: CheapCheck { CheapCheck { objects, _ in VersionOrder(objects).violation() } }
   static var singleKey: CheapCheck { CheapCheck { SequentialCheck(objects: $0).singleKeyViolation(isStopped: $1) } }
 
   /// The verdict, or nil if the check finds nothing, so that the search has to decide.

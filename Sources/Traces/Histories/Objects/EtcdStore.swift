@@ -25,6 +25,21 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     var snapshots: Int = 0
   }
 
+  /// A condition of a transaction. It compares either the revision of a key's last change, or the key's version, which
+  /// is a counter that restarts when the key is deleted.
+  private struct Comparison: Hashable {
+    let key: String
+    let isOnVersion: Bool
+    let condition: VersionCondition<Int>
+
+    init(_ json: JSON) {
+      key = json["Key"].text
+      isOnVersion = json["ExpectedVersion"].whole > 0
+      let number = json[isOnVersion ? "ExpectedVersion" : "ExpectedRevision"].whole
+      condition = number == 0 ? .absent : .version(number)
+    }
+  }
+
   /// The errors that reveal something about the store, identified by a part of their text.
   private enum Refusal: String, CaseIterable {
     case compacted = "has been compacted"
@@ -149,10 +164,9 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       let old = wanted > 0 ? snapshotNumbers[wanted].map { maps.value(of: $0, in: state.snapshots) } : nil
       fits = isResult(reply["Range"], of: request["Range"], in: old ?? state.entries)
     case "txn":
-      let fails = request["Txn"]["Conditions"].array.contains { condition in
-        let entry = entry(condition["Key"].text, in: state)
-        let version = condition["ExpectedVersion"].whole
-        return version > 0 ? entry?.version != version : entry?.revision ?? 0 != condition["ExpectedRevision"].whole
+      let fails = request["Txn"]["Conditions"].array.map(Comparison.init).contains { comparison in
+        let entry = entry(comparison.key, in: state)
+        return !comparison.condition.isMet(by: comparison.isOnVersion ? entry?.version : entry?.revision)
       }
       let steps = request["Txn"][fails ? "OperationsOnFailure" : "OperationsOnSuccess"].array
       if steps.map({ $0["Put"]["LeaseID"].whole }).contains(where: { $0 != 0 && !has(lease: $0, state) }) {
@@ -234,6 +248,29 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
           && (pair["Version"].whole == entry.version || pair["Version"].whole == 0 && !hasVersions)
           && (range["KeysOnly"] == true || pair["Value"].stored == entry.value)
       }
+  }
+
+  /// Finds two successful transactions that both expected the same revision of a key, and both changed that key.
+  func lostUpdate(in objects: ObjectHistory) -> LostUpdate? {
+    var claims: [((index: Int, comparison: Comparison), Comparison)] = []
+    for (index, operation) in objects.operations.enumerated() where operation.span.outcome == .ok {
+      guard case .write(let number) = operation.call, case (let request, let reply?) = operations[Int(number)],
+        !reply["Txn"].isNull, reply["Txn"]["Failure"] != true, reply.error.isEmpty
+      else { continue }
+      let changed = request["Txn"]["OperationsOnSuccess"].array.compactMap {
+        $0["Type"] == "range-operation" ? nil : $0[$0["Type"] == "put-operation" ? "Put" : "Delete"]["Key"].text
+      }
+      var own: Set<Comparison> = []
+      for comparison in request["Txn"]["Conditions"].array.map(Comparison.init)
+      where !comparison.isOnVersion && comparison.condition != .absent && changed.contains(comparison.key) {
+        if own.insert(comparison).inserted { claims.append(((index, comparison), comparison)) }
+      }
+    }
+    guard let (first, second) = LostUpdate.firstPair(among: claims),
+      case .version(let revision) = first.comparison.condition
+    else { return nil }
+    return LostUpdate(
+      first: first.index, second: second.index, condition: "\(first.comparison.key) at revision \(revision)")
   }
 
   static func text(of call: WrittenCall) -> String {

@@ -3,9 +3,11 @@
 /// Two configurations count as equal if their fingerprints are. Among a billion different configurations, the chance of
 /// any collision is less than 10⁻²⁰. Each fingerprint takes sixteen bytes, and the table is at most half full.
 struct FingerprintSet {
-  struct Fingerprint: Equatable {
+  struct Fingerprint: Hashable {
     var first: UInt64 = 0
     var second: UInt64 = 0
+
+    func hash(into hasher: inout Hasher) { hasher.combine(first) }
 
     /// Adds a number to the fingerprinted set if it is absent, and removes it if it is present.
     @inline(__always) mutating func toggle(_ number: Int, _ role: UInt64 = 0) {

@@ -3,13 +3,14 @@
 ///
 /// The model is from Herlihy and Wing 1990. If values are written only once, registers
 /// (``ValueZones``) and queues (``QueueOrder``) take O(n log n). Stacks use ``StackOrder``, and sets use ``SetOrder``.
-/// Everything else needs a ``LinearizationSearch``.
+/// Keys with conditions or deletes use ``ConditionalCheck``. Everything else needs a ``LinearizationSearch``.
 struct LinearizabilityCheck {
   let objects: ObjectHistory
 
   /// If `explains` is true, a violation is reduced to a small set of conflicting operations for the report.
   func verdict(explains: Bool = true, isStopped: () -> Bool) -> Verdict {
     var first: (part: ObjectPart, end: Int64)?
+    var conditional: ConditionalExplainer?
     // Search the keys round-robin with a growing budget, so that one slow key cannot hide a violation on another key.
     var open = objects.parts()
     var effort = 1
@@ -35,6 +36,11 @@ struct LinearizabilityCheck {
         case .stopped: return true
         case .violated(let end):
           first = (part, end)
+          conditional = nil
+          return false
+        case .conflict(let explainer):
+          first = (part, explainer.conflict.end)
+          conditional = explainer
           return false
         }
       }
@@ -47,6 +53,7 @@ struct LinearizabilityCheck {
         ? .holds : .unknown("there was not enough time to find a valid order of the operations or to rule one out")
     }
     guard explains else { return .violated(Violation(core: [], summary: "")) }
+    if let conditional { return .violated(conditional.violation(isStopped: isStopped)) }
     let explainer = LinearizabilityExplainer(check: self)
     return .violated(explainer.violation(first.part, end: first.end, isFirst: open.isEmpty, isStopped: isStopped))
   }
@@ -58,11 +65,20 @@ struct LinearizabilityCheck {
     case holds, stopped
     /// The history is not linearizable. The payload is the time at which the violation first becomes visible.
     case violated(Int64)
+    case conflict(ConditionalExplainer)
   }
 
   private func breaking(_ part: ObjectPart, maxVisits: Int, isStopped: () -> Bool) -> Outcome {
     if let conflict = quickConflict(part) {
       return conflict.isEmpty ? .holds : .violated(firstEnd(of: part) { quickConflict($0)?.isEmpty == false })
+    }
+    if let check = ConditionalCheck(part, of: objects) {
+      switch check.answer(maxVisits: maxVisits, isStopped: isStopped) {
+      case .possible: return .holds
+      case .stopped: return .stopped
+      case .impossible(let conflict):
+        return .conflict(ConditionalExplainer(history: objects.history, key: check.key, conflict: conflict))
+      }
     }
     switch search(part, maxVisits: maxVisits, isStopped: isStopped) {
     case .possible: return .holds

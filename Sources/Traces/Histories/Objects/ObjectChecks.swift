@@ -24,8 +24,12 @@ public struct ObjectChecks {
     guard let objects = ObjectHistory(history) else {
       return .unknown("this model does not apply to a history of transactions")
     }
-    if model.name == "linearizable" { return LinearizabilityCheck(objects: objects).verdict(isStopped: isStopped) }
-    if model.name == "sequential" { return SequentialCheck(objects: objects).verdict(isStopped: isStopped) }
+    if model.name == "linearizable" || model.name == "sequential" {
+      if let lost = LostUpdate(in: objects) { return .violated(lost.violation(in: history)) }
+      return model.name == "linearizable"
+        ? LinearizabilityCheck(objects: objects).verdict(isStopped: isStopped)
+        : SequentialCheck(objects: objects).verdict(isStopped: isStopped)
+    }
     guard Self.models.contains(model) else { return .unknown("\(model.name) does not apply to single objects") }
     guard objects.hasRegisters else { return .unknown(Self.onlyRegisters) }
     return RegisterCheck(objects, model: model.name).verdict(isStopped: isStopped)

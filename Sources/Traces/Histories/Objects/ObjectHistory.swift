@@ -38,7 +38,9 @@ struct ObjectHistory {
       }
       break search
     }
-    self.type = type == .register && [.set, .counter, .kv].contains(history.type) ? history.type : type
+    // Strings that are never appended to are registers, for which there are faster checks.
+    let isDeclared = history.type == .versioned || type == .register && [.set, .counter].contains(history.type)
+    self.type = isDeclared ? history.type : type
     hasWholeSets = self.type == .set && operations.contains { $0.call == .read && $0.span.outcome == .ok }
   }
 

@@ -6,6 +6,7 @@ struct SequentialCheck {
   let objects: ObjectHistory
 
   func verdict(isStopped: () -> Bool) -> Verdict {
+    if let verdict = conditionalVerdict(isStopped: isStopped) { return verdict }
     if objects.hasRegisters, !objects.hasAnswers { return registerVerdict(isStopped: isStopped) }
     let sets = GrowingSetOrder(history: objects.history, operations: objects.operations)
     if objects.type == .set, let verdict = sets.verdict(isStopped: isStopped) { return verdict }
@@ -21,6 +22,21 @@ struct SequentialCheck {
     if stronger.isHolding { return .holds }
     if let verdict = cheapVerdict([.weakerModel, .singleKey], isStopped: isStopped) { return verdict }
     return explained(search(isStopped: isStopped), isStopped: isStopped)
+  }
+
+  /// Tries the checks for keys with conditions or deletes that need no search for a total order.
+  private func conditionalVerdict(isStopped: () -> Bool) -> Verdict? {
+    guard objects.hasConditionalKeys else { return nil }
+    if objects.type != .versioned {
+      guard objects.operations.count >= ConditionalCheck.fewestOperations,
+        objects.type != .register
+          || objects.operations.contains(where: { $0.call == .write(objects.history.absentValue) }),
+        objects.parts().allSatisfy({ KeyHistory($0, of: objects).hasUniqueValues })
+      else { return nil }
+    }
+    if let verdict = cheapVerdict([.versionOrder], isStopped: isStopped) { return verdict }
+    var schedule = StaleReadSchedule(objects, isStopped: isStopped)
+    return schedule?.finishes() == true ? .holds : nil
   }
 
   private func cheapVerdict(_ checks: [CheapCheck], isStopped: () -> Bool) -> Verdict? {
@@ -75,6 +91,7 @@ struct SequentialCheck {
   {
     let history = objects.history
     var effects: [Effect] = []
+    var kept: [Int] = []
     var processNumbers: [Int32: Int] = [:]
     var keyNumbers: [Int32: Int32] = [:]
     var processes: [[SerialCall]] = []
@@ -89,6 +106,7 @@ struct SequentialCheck {
       processes[process].append(
         SerialCall(operation: Int32(effects.count), key: key, begin: operation.span.begin, isRequired: isCertain))
       effects.append(effect)
+      kept.append(index)
     }
 
     func run<Object: SequentialSpecification>(_ object: Object) -> SerialAnswer {
@@ -97,6 +115,7 @@ struct SequentialCheck {
     }
     if let object = history.object { return run(UserObject(effects: effects, object)) }
     switch objects.type {
+    case .versioned: return run(VersionedObject(kept, of: objects))
     case .kv: return run(TextObject(effects: effects, names: history.names))
     case .set: return run(SetObject(effects: effects, lists: history.lists))
     case .queue: return run(QueueObject(effects: effects))

@@ -31,7 +31,8 @@ struct Effect: Hashable {
     case write
     /// Changes the state from `value` to `other`.
     case compareAndSet
-    /// A `cas` or a lock operation that was refused because the state was not `value`.
+    /// A `cas` or a lock operation that was refused because the state was not `value`, or an update that was refused
+    /// because of its version.
     case mismatch
     case append
     case add, remove
@@ -63,7 +64,8 @@ struct Effect: Hashable {
       kind = .write
       value = new
     case .compareAndSet(let expected, let new):
-      kind = .compareAndSet
+      // An update with a version changes the state even if it keeps the value.
+      kind = operation.condition == nil ? .compareAndSet : .write
       value = expected
       other = new
     case .append(let text):
@@ -97,7 +99,9 @@ struct Effect: Hashable {
       other = Int32(truncatingIfNeeded: amount >> 32)
     }
 
-    guard answer == 0, kind == .compareAndSet || kind == .acquire || kind == .release else { return }
+    guard answer == 0, operation.isRefused || kind == .compareAndSet || kind == .acquire || kind == .release else {
+      return
+    }
     if kind == .release { value = 1 }
     kind = .mismatch
     other = 0

@@ -35,7 +35,7 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
   func answers(_ function: Function) -> Bool {
     switch self {
     case .absent: function.returnsValue || [.cas, .contains, .remove, .delete].contains(function)
-    case .mismatch: function.isConditional
+    case .mismatch: function.isConditional || [.put, .write, .delete].contains(function)
     case .info, .fail: false
     }
   }

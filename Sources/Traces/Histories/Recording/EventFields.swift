@@ -11,6 +11,12 @@ struct EventFields {
   /// The number that Jepsen gives the event.
   var index: Value?
   var error: Value?
+  /// The condition of an update. `ifVersion` is kept even if it is null, since that can stand for a missing key.
+  var ifVersion: Value?
+  var ifAbsent: Value?
+  var ifValue: Value?
+  /// The version that the store returned.
+  var version: Value?
   /// A timestamp in a field that is not called `time`.
   private(set) var otherTime: Value?
   private(set) var hasOthers: Bool = false
@@ -31,6 +37,14 @@ struct EventFields {
         index = value
       } else if isEqualIgnoringCase(name, "error") || isEqualIgnoringCase(name, "err"), event.kind(value) != .null {
         error = value
+      } else if isEqualIgnoringCase(name, "if-version") {
+        ifVersion = value
+      } else if isEqualIgnoringCase(name, "if-absent") {
+        if event.kind(value) != .null { ifAbsent = value }
+      } else if isEqualIgnoringCase(name, "if-value") {
+        if event.kind(value) != .null { ifValue = value }
+      } else if isEqualIgnoringCase(name, "version") {
+        if event.kind(value) != .null { version = value }
       } else if event.kind(value) != .null {
         hasOthers = true
         if otherTime == nil, Self.isTimeName(name) { otherTime = value }
@@ -50,9 +64,13 @@ struct EventFields {
     }
   }
 
+  func hasCondition(in event: EventText) -> Bool {
+    ifVersion != nil || ifValue != nil || ifAbsent.map { event.truth($0) != false } == true
+  }
+
   func others(in event: EventText) -> [(name: String, value: Value)] {
     guard hasOthers else { return [] }
-    let used = [process, type, f, key, value, time, index, error, otherTime]
+    let used = [process, type, f, key, value, time, index, error, otherTime, ifVersion, ifAbsent, ifValue, version]
     return event.members(0)
       .filter { !used.contains($1) && event.kind($1) != .null && Self.standardField(event.text($0)) == nil }
       .map { (event.shown($0), $1) }
@@ -122,6 +140,12 @@ struct UnusedFields {
         names.append(name)
       }
     }
+  }
+
+  /// Leaves out the fields that a check of conditional updates uses.
+  mutating func forgetConditions(withVersions: Bool) {
+    let used = ["if-version", "if-absent", "if-value"] + (withVersions ? ["version"] : [])
+    names.removeAll { used.contains($0.lowercased()) }
   }
 
   var remarks: [String] {

@@ -62,11 +62,11 @@ enum Function: UInt8, CaseIterable {
 
   var types: Set<RecordedHistory.ObjectType> {
     switch self {
-    case .read, .finalRead: [.register, .casRegister, .kv, .set, .counter, .bank]
-    case .write, .delete: [.register, .casRegister, .kv]
-    case .get, .put: [.kv, .register, .casRegister]
+    case .read, .finalRead: [.register, .casRegister, .versioned, .kv, .set, .counter, .bank]
+    case .write, .delete: [.register, .casRegister, .versioned, .kv]
+    case .get, .put: [.kv, .register, .casRegister, .versioned]
     case .append: [.kv]
-    case .cas: [.casRegister]
+    case .cas: [.casRegister, .versioned]
     case .add: [.set, .counter]
     case .remove, .contains: [.set]
     case .enqueue, .dequeue, .drain: [.queue]

@@ -86,6 +86,9 @@ extension HistoryBuilder {
       // A compare-and-set that finds no key changes nothing, and observes the same as a read of that key.
       operations[index].call = .read
       operations[index].result = Names.none
+      operations[index].condition = nil
+    } else if meaning == .mismatch, !function.isConditional {
+      return takeRefusalWithoutCondition(index)
     } else if function == .contains {
       operations[index].result = 0
     } else {

@@ -6,6 +6,7 @@ extension HistoryBuilder {
     blameSkippedLinesForMissingCompletions()
     let withAnswers = try rivalWithUnknownErrorsAsAnswers()
     let type = try workload == nil ? inferredType() : .register
+    if workload == nil { unused.forgetConditions(withVersions: type == .versioned) }
     // Go writes "" for a missing value.
     let hasNames = names.count > 1 || names.count == 1 && (type != .kv || !names[0].isEmpty)
     let lacksValues = workload == nil && type != .mutex && type != .bank && transactions.isEmpty && !hasNames
@@ -75,6 +76,7 @@ extension HistoryBuilder {
   }
 
   private func complete(_ history: inout RecordedHistory) throws(LogError) {
+    try interpretVersions(of: &history)
     if history.count > 0 { try setInitialValue(of: &history) }
     history.damage.lostValues.formUnion(skipped.lostUpdates.values(in: history))
     if namesProcesses == false, options.fields[.process] != ReadingOptions.absent, history.count > 1 {

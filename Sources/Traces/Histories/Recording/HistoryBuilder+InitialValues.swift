@@ -12,7 +12,7 @@ extension HistoryBuilder {
     history.reading.initial = shown
     guard workload == nil else { throw unfit }
     switch history.type {
-    case .register, .casRegister, .rwRegister:
+    case .register, .casRegister, .versioned, .rwRegister:
       guard type != .null else { return }
       // The shell strips the quotes from a string such as "1.10", so fall back on the text as it was given.
       let typed = history.names.existingNumber(of: shown).flatMap { history.names.existingNumber($0, as: type) }
@@ -41,10 +41,10 @@ extension HistoryBuilder {
   private func inferInitialValue(of history: inout RecordedHistory) {
     guard workload == nil else { return }
     history.isInitialValueAssumed =
-      [.register, .casRegister, .rwRegister, .counter].contains(history.type)
+      [.register, .casRegister, .versioned, .rwRegister, .counter].contains(history.type)
       || history.type == .kv && !seen.contains(.append)
     switch history.type {
-    case .register, .casRegister, .rwRegister: history.reading.initial = "nil"
+    case .register, .casRegister, .versioned, .rwRegister: history.reading.initial = "nil"
     case .counter: return history.reading.initial = "0"
     case .bank: return history.reading.initial = "as first read"
     case .mutex: return history.reading.initial = "free"
@@ -80,6 +80,7 @@ extension RecordedHistory {
     let word = names.number(of: "nil")
     let null = names.number(word, as: .null)
     names.initialText = names[initial]
+    absentValue = null
     isInitialValueAssumed = false
     lacksValues = false
     func swapped(_ value: Int32) -> Int32 {
@@ -151,6 +152,7 @@ extension RecordedHistory {
           body(Access(kind: kind, key: operation.key, value: value), operation.span)
         }
         switch operation.call {
+        case .write where operation.isRefused: break
         case .write(let value): visit(.write, value)
         case .compareAndSet where operation.answer == 0: break
         case .compareAndSet(let expected, let new):

@@ -22,9 +22,11 @@ extension HistoryBuilder {
     }
     if function == .drain { drains[operations.count] = [] }
     let key = named ?? Self.openKey
-    let call = try call(function, event, value, key)
+    // A cas whose condition has a field of its own is a conditional put.
+    let call = try call(function == .cas && fields.hasCondition(in: event) ? .put : function, event, value, key)
     let result = function.returnsValue || function == .contains ? Names.unknown : Names.none
     operations.append(RecordedHistory.Operation(span: span, key: key, call: call, result: result))
+    try takeCondition(function, operations.count - 1, event, fields)
   }
 
   /// Processes the completion of an operation that did not fail.
@@ -48,12 +50,17 @@ extension HistoryBuilder {
     }
 
     let key = operations[index].key
-    if lacksArgument { operations[index].call = try call(function, event, value, key) }
+    if lacksArgument { operations[index].call = try call(function == .cas ? .put : function, event, value, key) }
     guard isKnown else { return }
+    takeVersion(index, event, fields)
     if hasResult {
       operations[index].result = try result(function, index, event, value)
     } else if !lacksArgument, let value {
-      try take(reply: value, function, index, event)
+      if case .write = operations[index].call, role(of: index, function) == .cas {
+        take(conditionalReply: value, index, event, fields)
+      } else {
+        try take(reply: value, function, index, event)
+      }
     }
   }
 
@@ -229,6 +236,7 @@ extension HistoryBuilder {
         if operations[index].result == empty { operations[index].result = Names.none }
         if operations[index].call == .write(empty) { operations[index].call = .write(Names.none) }
       }
+    case .casRegister, .versioned: settleConditions(type)
     case .bank:
       if let line = earlySimpleRead { throw error(Self.noBalances, line) }
       settleBank()
@@ -295,6 +303,14 @@ extension HistoryBuilder {
 }
 
 extension RecordedHistory.Call {
+  /// The value that a register has after this call has succeeded, or nil if the call does not write one.
+  var writtenValue: Int32? {
+    switch self {
+    case .write(let value), .compareAndSet(_, let value): value
+    default: nil
+    }
+  }
+
   var lacksArgument: Bool {
     switch self {
     case .write(let value), .append(let value), .add(let value), .remove(let value), .contains(let value),

@@ -91,7 +91,9 @@ extension HistoryBuilder {
   mutating func narrow(to possible: Set<ObjectType>, _ what: String, _ line: Int) throws(LogError) {
     let left = types.intersection(possible)
     if left.isEmpty {
-      let known = ObjectType.allCases.filter(types.contains).map(\.rawValue)
+      // A history is versioned only if something says so.
+      let known = ObjectType.allCases.filter { types.contains($0) && ($0 != .versioned || types.count == 1) }
+        .map { $0 == .versioned ? "versioned store" : $0.rawValue }
       let other = known.dropLast().joined(separator: ", ") + (known.count > 1 ? " or " : "") + known[known.count - 1]
       let source = options.type != nil ? "--type specifies" : "earlier lines imply; see --type, --function and --ignore"
       throw error("\(what) is not valid for a \(other), which \(source)", line)

@@ -27,6 +27,7 @@ struct HistoryBuilder {
   var calls: [WrittenCall] = []
   var kafka: KafkaReader = KafkaReader()
   var answers: Answers = Answers()
+  var conditions: Conditions = Conditions()
   var gaps: [HistoryGap] = []
   var errorMeanings: [String: ErrorMeaning?] = [:]
   /// The operations that failed with an unrecognised error, each with the result that the error might represent.
@@ -78,7 +79,7 @@ struct HistoryBuilder {
   private var latestEvents: [Int32] = []
   /// Whether events name their process, or nil before the first event.
   private(set) var namesProcesses: Bool?
-  private(set) var unused = UnusedFields()
+  var unused = UnusedFields()
   /// Set if the file begins with a completion. This error is thrown if the file turns out to have invocations too.
   private(set) var firstCompletion: LogError?
   private(set) var ignoredCount = 0
@@ -262,10 +263,12 @@ struct HistoryBuilder {
     _ index: Int, _ function: Function, of process: Int32, _ event: Event, _ fields: EventFields,
     _ outcome: RecordedHistory.Outcome
   ) throws(LogError) {
+    try takeCondition(function, index, event, fields)
+    let role = role(of: index, function)
     if outcome == .ok, workload == nil {
-      unusedResults.noteCompletion(event, fields, of: function, line: line(of: index))
+      unusedResults.noteCompletion(event, fields, of: role, line: line(of: index))
     }
-    let answer = answer(in: event, fields, outcome, to: function, index)
+    let answer = answer(in: event, fields, outcome, to: role, index)
     let outcome = answer == nil ? outcome : .ok
     running[Int(process)] = outcome == .unknown ? .gone(index: index) : .idle
 
@@ -279,7 +282,7 @@ struct HistoryBuilder {
     if outcome == .ok { try requireSame(function, index, event, fields) }
 
     if let answer {
-      takeError(event.json(fields.error!), answer, function, index)
+      takeError(event.json(fields.error!), answer, role, index)
     } else if workload != nil {
       try endCall(function, index, event, fields)
     } else if function == .txn {

@@ -29,6 +29,7 @@ public struct ReadingOptions: Sendable {
   public var initial: String?
   public var keys: Keys?
   package var cells: Cells?
+  package var versions: VersionOptions = VersionOptions()
   /// The unit of the times that are numbers.
   package var timeUnit: TimeUnit?
   /// The names that the file uses for fields. ``absent`` means that the file has no such field.

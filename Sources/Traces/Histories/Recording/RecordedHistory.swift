@@ -42,6 +42,13 @@ public struct RecordedHistory: Sendable {
     /// What the reply says about the update, if anything: 1 if it changed the object, and 0 if it did not. For a
     /// counter, this is the index of the new total in `names`.
     var answer: Int32 = Names.none
+    /// What an update requires of its key's version, as it was recorded. Versions are ids in ``RecordedVersions/names``.
+    var condition: VersionCondition<Int32>?
+    /// The version that the store returned, if any.
+    var version: Int32 = Names.none
+
+    /// Whether the store answered that the condition on the version was false.
+    var isRefused: Bool { condition != nil && answer == 0 }
 
     public init(span: Span, key: Int32, call: Call, result: Int32) {
       self.span = span
@@ -117,6 +124,8 @@ public struct RecordedHistory: Sendable {
     /// A store of strings that supports `append`. Each key begins with the empty string, which is `Names.none`.
     case kv
     case casRegister = "cas-register"
+    /// A store whose values have versions, ETags or revisions, on which puts and deletes can depend.
+    case versioned
     case set, queue, stack, mutex, counter
     case listAppend = "list-append"
     case rwRegister = "rw-register"
@@ -160,6 +169,9 @@ public struct RecordedHistory: Sendable {
   /// Whether the file says when operations began. If not, each is taken to begin just before it ends.
   var hasBeginnings = true
   var initialCount = 0
+  /// The id of nil, which a missing key has. It differs from `Names.none` if keys start with another value.
+  var absentValue: Int32 = Names.none
+  var versions: RecordedVersions?
   /// The initial balance of each account of a bank, or nil if the balances have to be inferred from the reads.
   var initialBalances: [Int]?
   var allowsNegativeBalances = false

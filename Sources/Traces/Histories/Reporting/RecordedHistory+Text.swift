@@ -47,6 +47,7 @@ extension RecordedHistory {
     switch content {
     case .operations where service == .etcd: return Listing(items: [EtcdStore.text(of: calls[index])])
     case .operations where workload != nil: return Listing(items: [text(calls[index], span(index).outcome)])
+    case .operations(let operations) where type == .versioned: return Listing(items: [versionedText(operations[index])])
     case .operations(let operations): return Listing(items: [text(operations[index], elements: keys)])
     case .registerTransactions(let transactions):
       transaction = transactions[index]
@@ -189,6 +190,33 @@ extension RecordedHistory {
     case .failed: "\(call) → failed"
     case .unknown: "\(call) → ?"
     }
+  }
+
+  /// Formats an operation such as `put x = b if version 3 → ok, version 4`.
+  private func versionedText(_ operation: Operation) -> String {
+    func name(_ version: Int32) -> String { versions?.names[version] ?? "\(version)" }
+    func shown(_ value: Int32) -> String { value == absentValue ? "absent" : names[value] }
+    let key = keys[operation.key].isEmpty ? "" : " \(keys[operation.key])"
+    let written = operation.call.writtenValue
+
+    var call = "get\(key)"
+    if let written {
+      call = written == absentValue ? "delete\(key)" : "put\(key)\(key.isEmpty ? "" : " =") \(names[written])"
+    }
+    var conditions = versions?.condition(of: operation).map { [$0.map(name).text] } ?? []
+    if case .compareAndSet(let expected, _) = operation.call {
+      conditions =
+        [expected == absentValue ? "absent" : "value \(names[expected])"] + conditions.filter { $0 != "present" }
+    }
+    if !conditions.isEmpty { call += " if \(conditions.joined(separator: " and "))" }
+
+    guard operation.span.outcome == .ok else {
+      return "\(call) → \(operation.span.outcome == .failed ? "failed" : "?")"
+    }
+    if operation.answer == 0 { return "\(call) → \(Effect(operation).kind == .mismatch ? "refused" : "absent")" }
+    let hasVersion = operation.version >= 0 && written ?? operation.result != absentValue
+    return
+      "\(call) → \(written == nil ? shown(operation.result) : "ok")\(hasVersion ? ", version \(name(operation.version))" : "")"
   }
 
   /// The strings of a key-value store are quoted, so that an empty one is visible.
