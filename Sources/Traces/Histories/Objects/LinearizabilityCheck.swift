@@ -70,7 +70,15 @@ struct LinearizabilityCheck {
 
   private func breaking(_ part: ObjectPart, maxVisits: Int, isStopped: () -> Bool) -> Outcome {
     if let conflict = quickConflict(part) {
-      return conflict.isEmpty ? .holds : .violated(firstEnd(of: part) { quickConflict($0)?.isEmpty == false })
+      guard !conflict.isEmpty else { return .holds }
+      func isImpossible(_ prefix: ObjectPart) -> Bool { quickConflict(prefix)?.isEmpty == false }
+      // A history often has one violation, which shows when the last of its operations ends. Two tests confirm that.
+      if let end = conflict.map({ part.intervals[$0].end }).filter({ $0 != .max }).max(),
+        isImpossible(part.beginning(until: end)), !isImpossible(part.beginning(until: end - 1))
+      {
+        return .violated(end)
+      }
+      return .violated(firstEnd(of: part, isImpossible: isImpossible))
     }
     if let check = ConditionalCheck(part, of: objects) {
       switch check.answer(maxVisits: maxVisits, isStopped: isStopped) {

@@ -45,17 +45,21 @@ struct RegisterAccesses {
   func historyIndex(_ access: Int32) -> Int { Int(historyIndices[Int(access)]) }
 
   /// If `isComplete` is true, the accesses include the writes with an unknown outcome that no read returned.
-  init(_ objects: ObjectHistory, isComplete: Bool = false) {
+  ///
+  /// - Parameter excerpt: The ascending indices of the operations to use. By default, all are used.
+  init(_ objects: ObjectHistory, isComplete: Bool = false, among excerpt: [Int]? = nil) {
+    let indices = excerpt ?? Array(objects.operations.indices)
     var read: Set<UInt64> = []
-    if !isComplete, objects.operations.contains(where: { $0.span.outcome == .unknown }) {
-      for operation in objects.operations where operation.call == .read && operation.span.outcome == .ok {
+    let operations = indices.lazy.map { objects.operations[$0] }
+    if !isComplete, operations.contains(where: { $0.span.outcome == .unknown }) {
+      for operation in operations where operation.call == .read && operation.span.outcome == .ok {
         read.insert(packed(operation.key, operation.result))
       }
     }
 
     var processNumbers: [Int32: Int32] = [:]
     var keyNumbers: [Int32: Int32] = [:]
-    for (historyIndex, operation) in objects.operations.enumerated() where operation.span.outcome != .failed {
+    for (historyIndex, operation) in zip(indices, operations) where operation.span.outcome != .failed {
       let isKnown = operation.span.outcome == .ok
       let value: Int32
       if case .write(let new) = operation.call { value = new } else { value = operation.result }

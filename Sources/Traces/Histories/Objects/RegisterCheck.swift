@@ -25,11 +25,14 @@ struct RegisterCheck {
   private let objects: ObjectHistory
   private let model: String
   private let accesses: RegisterAccesses
+  private let excerpt: [Int]?
 
-  init(_ objects: ObjectHistory, model: String) {
+  /// - Parameter excerpt: The ascending indices of the operations to check. By default, all are checked.
+  init(_ objects: ObjectHistory, model: String, among excerpt: [Int]? = nil) {
     self.objects = objects
     self.model = model
-    accesses = RegisterAccesses(objects, isComplete: model == "safe")
+    accesses = RegisterAccesses(objects, isComplete: model == "safe", among: excerpt)
+    self.excerpt = excerpt
   }
 
   func verdict(isStopped: () -> Bool) -> Verdict {
@@ -39,14 +42,19 @@ struct RegisterCheck {
     {
       return verdict
     }
+    return StaleReadCheck.verdict(for: model, objects, accesses, isStopped: isStopped)
+      ?? ownVerdict(isStopped: isStopped)
+  }
 
+  /// The verdict of the model's own algorithm, without shortcuts. Each value that is read must have been written.
+  func ownVerdict(isStopped: () -> Bool) -> Verdict {
     switch finding(isStopped: isStopped) {
     case .holds: return .holds
     case .stopped: return .unknown(Verdict.noTime)
     case .cycle(let order): return .violated(CycleExplainer(history: objects.history, order: order).violation())
     case .few(let core): return .violated(Violation(core: core, summary: summary))
     case .among(let historyIndices): return .violated(shrunk(historyIndices, isStopped: isStopped))
-    case .unexplained: return .violated(shrunk(Array(objects.operations.indices), isStopped: isStopped))
+    case .unexplained: return .violated(shrunk(excerpt ?? Array(objects.operations.indices), isStopped: isStopped))
     }
   }
 
@@ -86,7 +94,7 @@ struct RegisterCheck {
     }
   }
 
-  private func finding(isStopped: () -> Bool) -> RegisterFinding {
+  func finding(isStopped: () -> Bool) -> RegisterFinding {
     let sessions = SessionCheck(accesses: accesses)
     switch model {
     case "regular", "safe":
@@ -114,6 +122,7 @@ struct RegisterCheck {
       case .impossible: return .unexplained
       }
     }
+    if model == "sequential" { return SequentialCheck.finding(accesses, isStopped: isStopped) }
     if model == "processor" { return ProcessorCheck(accesses: accesses).finding(isStopped: isStopped) }
     var check = CausalCheck(order: CausalOrder(accesses, sources: accesses.sources))
     if model == "causal" || model == "causal-convergence" { return check.causal(converges: model != "causal") }

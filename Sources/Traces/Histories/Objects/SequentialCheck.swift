@@ -50,6 +50,9 @@ struct SequentialCheck {
   private func registerVerdict(isStopped: () -> Bool) -> Verdict {
     let accesses = RegisterAccesses(objects)
     if let violation = accesses.unwritten { return .violated(violation) }
+    if let verdict = StaleReadCheck.verdict(for: "sequential", objects, accesses, isStopped: isStopped) {
+      return verdict
+    }
     guard accesses.isUnique, CausalOrder.fits(accesses) else {
       if let verdict = cheapVerdict([.singleSession, .weakerModel, .singleKey], isStopped: isStopped) {
         return verdict
@@ -57,14 +60,24 @@ struct SequentialCheck {
       return explained(accesses.searchOrder(of: Array(accesses.all), isStopped: isStopped), isStopped: isStopped)
     }
 
+    switch Self.finding(accesses, isStopped: isStopped) {
+    case .holds: return .holds
+    case .stopped: return .unknown(Verdict.noTime)
+    case .cycle(let order): return .violated(CycleExplainer(history: objects.history, order: order).violation())
+    default: return explained(.impossible, isStopped: isStopped)
+    }
+  }
+
+  /// Checks registers whose values are unique.
+  static func finding(_ accesses: RegisterAccesses, isStopped: () -> Bool) -> RegisterFinding {
     // Derive ordering constraints from the values that were read. They expose most violations without a search, and
     // otherwise prune the search.
     var order = CausalOrder(accesses, sources: accesses.sources)
     order.addSources(of: accesses.all)
     var answer = order.saturate(Array(accesses.all), isTotal: true, isStopped: isStopped)
-    if answer == .impossible { return .violated(CycleExplainer(history: objects.history, order: order).violation()) }
+    if answer == .impossible { return .cycle(order) }
     if answer == .possible { answer = accesses.searchOrder(of: Array(accesses.all), order, isStopped: isStopped) }
-    return explained(answer, isStopped: isStopped)
+    return answer == .possible ? .holds : answer == .stopped ? .stopped : .unexplained
   }
 
   /// Converts a search result to a verdict. A violation is reduced to a few operations that conflict regardless of the

@@ -44,7 +44,9 @@ struct StalenessCheck {
   ///
   /// This is the delta-atomicity of Golab, Li and Shah 2011. The result is in the unit of the history's times, or in
   /// events if it has none. It takes O(n log n · log time) if values are written once.
-  func timeStale(isStopped: () -> Bool) -> Staleness {
+  ///
+  /// - Parameter least: A lower bound on the result.
+  func timeStale(atLeast least: Int = 0, isStopped: () -> Bool) -> Staleness {
     let times = objects.history.times
     guard zip(times, times.dropFirst()).allSatisfy({ $0 <= $1 }) else { return .unknown("the clock ran backwards") }
     func time(_ event: Int64) -> Int64 {
@@ -52,7 +54,7 @@ struct StalenessCheck {
       return times.isEmpty ? event : times[Int(event)] - times[0]
     }
 
-    var most: Int64 = 0
+    var most = Int64(least)
     for part in objects.parts() {
       guard isAfterWrites(part) else { return .unbounded }
       func isStaler(_ delay: Int64) -> Bool? {
@@ -75,6 +77,26 @@ struct StalenessCheck {
     }
     return .atMost(Int(most))
   }
+
+  /// Both measures for a report, which should not take much longer than its verdicts.
+  ///
+  /// For a long history, the number of versions is that of one order, and may be higher than necessary. The time is
+  /// exact, but its search starts from the result for the operations around the stale reads.
+  func estimates(isStopped: () -> Bool) -> (versions: Staleness, time: Staleness) {
+    let accesses = objects.operations.count >= StaleReadCheck.fewestAccesses ? RegisterAccesses(objects) : nil
+    guard let order = accesses.flatMap(NearLinearization.init), objects.parts().allSatisfy(isAfterWrites) else {
+      return (versionsStale(isStopped: isStopped), hasTimes ? timeStale(isStopped: isStopped) : .unknown("no times"))
+    }
+    let versions = Staleness.atMost(1 + (order.staleReads.map(\.missedCount).max() ?? 0))
+    guard hasTimes else { return (versions, .unknown("no times")) }
+    let near = StaleReadCheck(objects, order).surroundings.map {
+      StalenessCheck(objects: $0).timeStale(isStopped: isStopped)
+    }
+    guard case .atMost(let least) = near else { return (versions, timeStale(isStopped: isStopped)) }
+    return (versions, timeStale(atLeast: least, isStopped: isStopped))
+  }
+
+  private var hasTimes: Bool { !objects.history.times.isEmpty }
 
   /// Finds the smallest staleness bound that no read exceeds, by binary search. Returns nil if a test is inconclusive.
   private func leastBound<T: BinaryInteger>(above low: T, upTo high: T, _ isExceeded: (T) -> Bool?) -> T? {

@@ -112,7 +112,8 @@ extension HistoryBuilder {
     }
     history.content = .operations(operations)
 
-    let inference = VersionInference(operations, names: conditions.versions, options: options.versions)
+    let inference = VersionInference(
+      operations, names: conditions.versions, options: options.versions, startsEmpty: options.initial == nil)
     guard let versions = inference.versions() else {
       throw LogError("--versions: some versions are not integers; pass --versions opaque", file: file)
     }

@@ -11,11 +11,14 @@ struct VersionInference {
   private let operations: [RecordedHistory.Operation]
   private let names: Names
   private let options: VersionOptions
+  /// Whether all keys are missing at first, so that the history has all their puts.
+  private let startsEmpty: Bool
   private let numbers: [Int?]
   /// For each version, whether the store returned it for a key that exists.
   private var isLive: [Bool]
 
-  init(_ operations: [RecordedHistory.Operation], names: Names, options: VersionOptions) {
+  init(_ operations: [RecordedHistory.Operation], names: Names, options: VersionOptions, startsEmpty: Bool) {
+    self.startsEmpty = startsEmpty
     self.operations = operations
     self.names = names
     self.options = options
@@ -92,7 +95,7 @@ struct VersionInference {
     var isShared = false
     var steps: (all: Int, odd: Int) = (0, 0)
     for operation in operations where operation.span.outcome != .failed && operation.answer != 0 {
-      var key = keys[operation.key] ?? (.max, .min, 0)
+      var key = keys[operation.key] ?? (startsEmpty ? 1 : .max, .min, 0)
       if operation.call != .read, !operation.deletes { key.puts += 1 }
       var ids = [operation.liveVersion, nil]
       if case .version(let id) = operation.condition, operation.span.outcome == .ok { ids[1] = id }
@@ -111,7 +114,7 @@ struct VersionInference {
       keys[operation.key] = key
     }
 
-    // Counters rise by 1 with each put, unless they skip a few numbers by mistake. Keys that never have the same
+    // Counters start at 0 or 1, and rise by 1 with each put, unless they skip a few numbers by mistake. Keys that never have the same
     // version draw from one sequence, as etcd's do.
     let known = keys.values.filter { $0.least <= $0.most }
     let rise = known.reduce(0.0) { $0 + Double($1.most - $1.least) }

@@ -30,14 +30,12 @@ extension HistoryReport {
         "\(history.label(first)) and \(history.label(second)) write the same value, so a read may have seen either. "
           + "Checks that rely on unique values were replaced by a search.")
     }
-    if history.hasBeginnings, case .atMost(let versions) = checks.versionsStale(of: history, isStopped: isStopped),
-      versions > 1
-    {
+    let objects = history.hasBeginnings ? ObjectHistory(history) : nil
+    let staleness = objects.map { StalenessCheck(objects: $0).estimates(isStopped: isStopped) }
+    if case .atMost(let versions) = staleness?.versions, versions > 1 {
       notes.append("Each read returned one of the last \(versions) values.")
     }
-    if history.hasBeginnings, !history.times.isEmpty,
-      case .atMost(let time) = checks.timeStale(of: history, isStopped: isStopped)
-    {
+    if case .atMost(let time) = staleness?.time {
       let age = formatted(nanoseconds: time)
       if time > 0 { notes.append("No read returned a value that had been overwritten more than \(age) earlier.") }
       if time > 0, let assumption = history.assumedTimeUnit { notes.append(assumption) }
