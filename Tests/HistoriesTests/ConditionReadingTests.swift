@@ -123,6 +123,16 @@ import Testing
     #expect(violation.core.map { history.line($0) } == lines)
   }
 
+  @Test(arguments: [
+    (
+      "0 put 7 -> 7 :version 1; 1 get nil -> 7; 1 put 8 :if-version 1 -> false; 1 get nil -> 7", [0, 1, 2, 3], "refused"
+    ),
+    ("0 put 7 -> 7 :version 1; 0 put 8 :if-version 1; 1 get nil -> 8; 1 get nil -> 7", [0, 1, 2, 3], "process 1"),
+  ]) func aCycleShowsAllItsCauses(script: String, core: [Int], reason: String) throws {
+    let violation = try #require(ObjectHistory(try history(script)).flatMap { VersionOrder($0).violation() })
+    #expect(violation.core == core && violation.edges.contains { $0.reason.contains(reason) })
+  }
+
   @Test func etcdExplainsALostUpdateInTheSameWay() throws {
     func record(_ time: Int, expected: Int) -> String {
       let put = #"{"Type": "put-operation", "Put": {"Key": "x", "Value": {"Value": "v\#(time)"}}}"#

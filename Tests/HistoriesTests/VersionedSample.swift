@@ -46,9 +46,10 @@ struct VersionedSample {
     var random = SplitMix64(seed: seed)
     func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &random) < percent }
     let keyCount = chance(25) ? 2 : 1
-    let (isUnique, shown, lost, deletes) = (
-      chance(60), chance(50) ? 100 : 50, chance(50) ? 35 : 10, chance(50) ? 20 : 0
-    )
+    let isUnique = chance(60)
+    let shown = chance(50) ? 100 : 50
+    let lost = chance(50) ? 35 : 10
+    let deletes = chance(50) ? 20 : 0
     var keys = [Key](repeating: Key(version: 0), count: keyCount)
     var clients = (0..<3).map { (process: $0, free: 0) }
 

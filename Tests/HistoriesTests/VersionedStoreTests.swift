@@ -70,7 +70,7 @@ import Testing
         var key = KeyHistory(part, of: objects)
         key.resolve()
         var search = ConditionalSearch(key, supply: .greedy)
-        #expect(search.run(maxVisits: 5 * 600) { false } == .possible, "seed \(seed)")
+        #expect(search.run(maxVisits: 30 * 600) { false } == .possible, "seed \(seed)")
       }
     }
   }

@@ -93,7 +93,7 @@ struct VersionInference {
     var keys: [Int32: (least: Int, most: Int, puts: Int)] = [:]
     var firstKeys = [Int32?](repeating: nil, count: names.count)
     var isShared = false
-    var steps: (all: Int, odd: Int) = (0, 0)
+    var steps = (all: 0, odd: 0)
     for operation in operations where operation.span.outcome != .failed && operation.answer != 0 {
       var key = keys[operation.key] ?? (startsEmpty ? 1 : .max, .min, 0)
       if operation.call != .read, !operation.deletes { key.puts += 1 }
@@ -119,9 +119,26 @@ struct VersionInference {
     let known = keys.values.filter { $0.least <= $0.most }
     let rise = known.reduce(0.0) { $0 + Double($1.most - $1.least) }
     let puts = known.reduce(0.0) { $0 + Double(max(0, $1.puts - 1)) }
+    let mayBeHashes = mayBeHashes
     let mayRestart = operations.contains(where: \.deletes)
     if rise <= 1.1 * puts, 10 * steps.odd <= steps.all, isShared || known.count < 2 { return [.counter, .increasing] }
-    return [.increasing] + (mayRestart ? [.counter] : []) + [.opaque]
+    return [.increasing] + (mayRestart && (rise <= 1.1 * puts || isShared || mayBeHashes) ? [.counter] : [])
+      + (mayBeHashes ? [.opaque] : [])
+  }
+
+  /// Whether the numbers may have no order. A client would then see them fall about as often as rise.
+  private var mayBeHashes: Bool {
+    var latest: [KeyedValue: Int] = [:]
+    var changes = 0
+    var falls = 0
+    for operation in operations {
+      guard let number = operation.liveVersion.flatMap({ numbers[Int($0)] }),
+        let old = latest.updateValue(number, forKey: KeyedValue(operation.key, operation.span.process))
+      else { continue }
+      if number != old { changes += 1 }
+      if number < old { falls += 1 }
+    }
+    return changes < 30 || 10 * falls > changes
   }
 }
 

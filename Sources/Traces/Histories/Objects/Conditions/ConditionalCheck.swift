@@ -47,7 +47,7 @@ struct ConditionalCheck {
   func answer(maxVisits: Int = .max, isStopped: () -> Bool) -> Answer {
     for supply in [ConditionalSearch.Supply.greedy, .exact] {
       var search = ConditionalSearch(key, supply: supply)
-      var stall: (time: Int64, patience: Int) = (.min, patience)
+      var stall = (time: Int64.min, patience: patience)
       searching: while true {
         switch search.run(patience: stall.patience, maxVisits: maxVisits, isStopped: isStopped) {
         case .possible: return .possible(search.order)

@@ -2,7 +2,7 @@
 ///
 /// Like ``LinearizationSearch``, this is a depth-first search that remembers its configurations. It differs in how it
 /// treats updates with an unknown outcome: they are ``SpareUpdates``, which it tries only where the other operations
-/// lead nowhere. It also tries the updates in the order that their readers suggest. A correct history with unique
+/// lead nowhere, even in another order. It also tries the updates in the order that their readers suggest. A correct history with unique
 /// values then takes linear time.
 struct ConditionalSearch {
   /// How the search accounts for the spare updates that it has used.
@@ -30,6 +30,8 @@ struct ConditionalSearch {
     var orderCount: Int
     /// The group of the spare update that led here, or -1.
     var spare: Int32
+    /// The value of `sparesUntil` when the frame began to try its choices.
+    var sparesUntil: Int64
   }
 
   private let entries: [KeyHistory.Entry]
@@ -45,6 +47,13 @@ struct ConditionalSearch {
   private var frames: [Frame] = []
   private var stack: [Int32] = []
   private var isComplete: Bool = false
+  /// Spare updates are tried only up to this time. A spare update can also cover up a wrong order of the others, and
+  /// would then be missing much later, so the time advances only when the search is stuck.
+  private var sparesUntil: Int64 = .min
+  private var depthAtProgress: Int = 0
+
+  /// How many visits and how many steps back the search tries without spare updates before it counts as stuck.
+  private static var frugalEffort: (visits: Int, depth: Int) { (100, 12) }
 
   /// The places of the operations that have been linearized, in their order.
   private(set) var order: [Int32] = []
@@ -63,6 +72,7 @@ struct ConditionalSearch {
     spares = SpareUpdates(key)
     timed = key.entries.indices.compactMap { key.entries[$0].interval.end == .max ? nil : Int32($0) }
     horizons = spares.groups.isEmpty || key.rules.kind == .opaque ? [] : Self.horizons(of: key.entries, timed: timed)
+    if supply == .unlimited || spares.groups.isEmpty { sparesUntil = .max }
     enter(key.initial, next: 0, pending: 0..<0, without: -1, spare: -1)
   }
 
@@ -98,8 +108,19 @@ struct ConditionalSearch {
     while !isComplete {
       guard let frame = frames.last else { return .impossible }
       if visits - visitsAtProgress >= patience { return .stalled }
+      guard frame.sparesUntil == sparesUntil else {
+        restartFrame()
+        continue
+      }
       guard frame.cursor < stack.count else {
-        if frame.hasOtherChoices { leave() } else { addOtherChoices() }
+        if !frame.hasOtherChoices {
+          addOtherChoices()
+        } else if isStuckWithoutSpares {
+          sparesUntil = furthest
+          seen = [:]
+        } else {
+          leave()
+        }
         continue
       }
 
@@ -110,6 +131,21 @@ struct ConditionalSearch {
       if visits > before, !isComplete, visits >= maxVisits || visits & 255 == 0 && isStopped() { return .stopped }
     }
     return .possible
+  }
+
+  private var isStuckWithoutSpares: Bool {
+    sparesUntil < furthest
+      && (visits - visitsAtProgress >= Self.frugalEffort.visits
+        || frames.count <= max(1, depthAtProgress - Self.frugalEffort.depth))
+  }
+
+  /// Tries the choices of the current frame again, since they may have failed for lack of spare updates.
+  private mutating func restartFrame() {
+    let last = frames.count - 1
+    stack.removeLast(stack.count - frames[last].pending.upperBound)
+    frames[last].cursor = frames[last].pending.lowerBound
+    frames[last].hasOtherChoices = false
+    frames[last].sparesUntil = sparesUntil
   }
 
   /// A choice that is not a pending operation is a group of spare updates, or the complement of an operation to skip.
@@ -162,7 +198,7 @@ struct ConditionalSearch {
     frames.append(
       Frame(
         state: state, next: next, limit: limit, pending: start..<stack.count, cursor: start, orderCount: order.count,
-        spare: spare))
+        spare: spare, sparesUntil: sparesUntil))
     let configuration = fingerprint(of: frames[frames.count - 1])
     if let known = seen[configuration], known <= usedCount { return leave() }
     seen[configuration] = usedCount
@@ -170,6 +206,7 @@ struct ConditionalSearch {
     if limit > furthest {
       furthest = limit
       visitsAtProgress = visits
+      depthAtProgress = frames.count
     }
     sortPending(from: start, limit: limit)
   }
@@ -195,7 +232,7 @@ struct ConditionalSearch {
       if !interval.isRequired, interval.end == frame.limit { stack.append(~stack[slot]) }
     }
     // The unknown state at the start of an excerpt already allows whatever a spare update could lead to.
-    guard frame.state.value != Names.unknown else { return }
+    guard frame.state.value != Names.unknown, frame.limit <= sparesUntil else { return }
     let horizon = horizons.isEmpty ? .max : horizons[frame.next]
     spares.appendCandidates(in: frame.state, horizon: horizon, to: &stack)
   }
