@@ -57,7 +57,7 @@ import Testing
   }
 
   @Test func aVersionAloneChangesNothing() throws {
-    let history = try history(#"0 write 1 -> 1 :version "3.8"; 0 write 2; 0 read nil -> 2 :version "3.8""#)
+    let history = try history(#"0 write 1 -> 1 :version "3.8"; 0 read nil -> 1 :version "3.8""#)
     #expect(history.type == .register && history.answer("linearizable") == "holds")
     #expect(history.remarks.contains("Unused fields: version. See --field."))
   }

@@ -98,11 +98,11 @@ import Testing
 
   @Test(arguments: [
     ("get", #""Err":"ErrNoKey""#, "violated", "violated"), ("get", #""Err":"i/o timeout""#, "holds", "holds"),
-    ("get", #""Err":"E42""#, "inconclusive", "violated"), ("get", #""Value":1,"Version":3"#, "inconclusive", "holds"),
+    ("get", #""Err":"E42""#, "inconclusive", "violated"), ("get", #""Value":1,"Version":3"#, "holds", "holds"),
     ("cas", #""Ok":false"#, "inconclusive", "holds"), ("cas", #""Ok":false,"Err":"""#, "violated", "holds"),
     ("get", #""Ok":false"#, "inconclusive", "inconclusive"),
     ("get", #""Value":7,"Timeout":5000"#, "violated", "violated"),
-    ("cas", #""Swapped":false"#, "inconclusive", "inconclusive"),
+    ("cas", #""Swapped":false"#, "inconclusive", "holds"),
     ("delete", #""Found":false"#, "violated", "holds"),
     ("get", #""Value":7,"Timeout":"f""#, "violated", "violated"),
     ("put", #""Err":"E42""#, "holds", "holds"), ("get", #""Found":0"#, "violated", "violated"),

@@ -29,7 +29,6 @@ import Testing
     ("0 write 1; 0 read nil -> nil :result 1", "result", "holds"),
     ("0 write 1; 0 read nil -> nil :payload 2", "payload", "violated"),
     ("0 write 1; 0 read 1 -> 1 :got 2", "got", "violated"),
-    ("0 write 1; 0 cas [1 2] -> [1 2] :swapped false", "swapped", "violated"),
   ]) func aResultInAnUnusedField(script: String, field: String, answer: String) throws {
     let history = try Script.history(script)
     #expect(history.answer("linearizable") == "inconclusive" && remedies(history) == ["--ignore \(field)"])
@@ -37,6 +36,11 @@ import Testing
     var options = ReadingOptions()
     options.fields[.value] = field
     #expect(try Script.history(script, options).answer("linearizable") == answer)
+  }
+
+  @Test func aFlagOfASwapMayBeItsResult() throws {
+    let report = try Script.history("0 write 1; 0 cas [1 2] -> [1 2] :swapped false").report("linearizable")
+    #expect(report.gaps.flatMap(\.readings).joined().contains(.init("--outcome", "mismatch:swapped=false")))
   }
 
   @Test(arguments: [(":write :value 1", "1"), (":cas :value [2 1]", "1"), (":delete", "nil")])

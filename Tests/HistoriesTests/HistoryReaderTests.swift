@@ -1,8 +1,9 @@
-import DistCheckHistories
 import DistCheckLogs
 import Foundation
 import TestSupport
 import Testing
+
+@testable import DistCheckHistories
 
 /// Reads histories in every format, and tests the errors for malformed files.
 @Suite(.timed) struct HistoryReaderTests {
@@ -115,10 +116,13 @@ import Testing
     ("\n[\n", 2, "the list that begins here is not closed"),
     ("[{:type :invoke,\n :f [:read}\n :process 0}]", 2, "} does not match the opening [ (column 11)"),
     ("{:type :invoke, :f :read, :process}", 1, "the last key of a map has no value (column 35)"),
-    ("{\"kind\": \"invoke\"}", 1, "the event has no type; if the field has a different name, pass --field type=NAME"),
+    (
+      "{\"kind\": \"invoke\"}", 1,
+      "the event has no type; if the field has a different name, pass --field type=NAME; or \(TriedAdvice.mapping)"
+    ),
     (
       "client,phase,op\nann,later,read", 1,
-      "the table has no column called type; if the field has a different name, pass --field type=NAME"
+      "the table has no column called type; if the field has a different name, pass --field type=NAME; or \(TriedAdvice.mapping)"
     ),
     (
       "{:type :ok, :f :read, :process 3}\n{:type :invoke, :f :read, :process 3}", 1,
@@ -129,7 +133,11 @@ import Testing
         + "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 7}]", 3,
       "in a bank history, a read must return a map of balances"
     ),
-    ("hello", 1, "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT"),
+    (
+      "hello", 1,
+      "unknown history format; expected JSON, EDN, CSV, logfmt, or the text format of Jepsen, Plume or AWDIT; "
+        + "for other text, name the fields with --pattern REGEX; or \(TriedAdvice.mapping)"
+    ),
     ("w 1", 1, "expected r KEY VALUE, w KEY VALUE, or a separator line of - or ="),
   ])
   func errors(text: String, line: Int, reason: String) {
@@ -152,7 +160,10 @@ import Testing
         + "--function and --ignore"
     ),
     (["invoke write 1", "ok read 1"], "the operation completes as \"read\", but was invoked as write in line 1"),
-    (["invoke add null"], "the operation has no value; if the field has a different name, pass --field value=NAME"),
+    (
+      ["invoke add null"],
+      "the operation has no value; if the field has a different name, pass --field value=NAME; or \(TriedAdvice.mapping)"
+    ),
     (
       ["invoke jump 1"],
       "unknown operation \"jump\"; map it to a known one, as in --function jump=write, or pass --ignore jump"
@@ -160,7 +171,7 @@ import Testing
     (
       ["closed write 1"],
       "the type \"closed\" is not one of invoke, ok, fail and info; if it ends an operation, pass --error closed=ok, "
-        + "or fail or info instead of ok"
+        + "or fail or info instead of ok; or \(TriedAdvice.mapping)"
     ),
     (["invoke txn [[\"w\",\"x\"]]"], "[w x] is not a valid transaction step, such as [r x nil] or [w x 1]"),
   ])

@@ -62,7 +62,7 @@ import Testing
     ("0 write 1; 0 push 1", "--ignore"),
     ("0 txn [[:append :x 1]]; 1 txn [[:r :x nil]] -> [[:r :x 1]]", "--type"),
     ("0 txn [[:r :x nil]] -> [[:r :x 1]]; 1 txn [[:append :x 1]]", "--type"),
-    ("0 write 1; 1 update [[:w :x 1]]", "--function update=txn"),
+    ("0 write 1; 1 update [[:w :x 1]]", "--function update=write"),
     ("0 txn [[:w :x 1]]; 1 init nil", "--ignore init"),
     ("0 write [1 1]; 1 read [1 nil] -> [1 1]; 0 write 5", "--keys"),
     ("0 add 1; 0 read nil -> [1]; 0 read nil -> 1", "--type"),
@@ -118,7 +118,7 @@ import Testing
     }
     let overlapping = Script.edn("0 write 1 (; 1 read nil").replacing(":process", with: ":node")
     let error = #expect(throws: LogError.self) { try RecordedHistory(parsing: overlapping) }
-    #expect(error?.reason.hasSuffix("--field process=node") == true)
+    #expect(error?.reason.contains("--field process=node;") == true)
   }
 
   /// Detects the same stale read in every format.

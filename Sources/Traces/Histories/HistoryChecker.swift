@@ -61,6 +61,9 @@ final class HistoryChecker {
 
     for (checker, rival) in rivals {
       if rival.role != .alternative, rival.role != .otherReading, !verdict.isHolding { continue }
+      if rival.refutes == (verdict.isHolding ? .violation : .holding) { continue }
+      // Conditional writes leave a history with fewer models.
+      if rival.refutes != nil, lattice[model] != nil, checker.lattice[model] == nil { continue }
       let isTotal = ["linearizable", "strict-serializable"].contains(model.name)
       if isTotal, rival.role == .fewerOrders || rival.role == .moreOrders { continue }
       let other = checker.verdict(for: model, isStopped: isStopped)

@@ -18,6 +18,8 @@ public final class FieldUse {
 
   func noteMissed(_ name: String) { if !missed.contains(name) { missed.append(name) } }
 
+  package func wasRead(_ name: String) -> Bool { read.contains(name) }
+
   package var found: [String] { present.filter(read.contains) }
 
   /// The fields in the log that the mapping has never read.

@@ -32,7 +32,7 @@ extension LogReader {
   }
 
   /// Whether a line is certainly a truncated event.
-  func isCutEvent(_ line: [UInt8]) -> Bool {
+  package func isCutEvent(_ line: [UInt8]) -> Bool {
     !line.isBlank && (shapes.isBeginning(line) && !LinePrefix(line).isUsual || prefixes.isCutWithinWord(line))
   }
 

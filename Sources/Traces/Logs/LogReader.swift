@@ -120,6 +120,16 @@ public final class LogReader {
     if case .json = format { lines.input.pieceLength = LogInput.longestLine }
   }
 
+  /// Reads a log that is already open.
+  package init(_ input: LogInput, format: LogFormat) throws(LogError) {
+    self.format = format
+    name = input.name
+    suspects = SuspectText(file: name)
+    context = LogFileContext(name: name)
+    if case .pattern(let text) = format { pattern = try LinePattern(text, needsNames: true) } else { pattern = nil }
+    lines = ProgramOutput(input)
+  }
+
   /// Makes this file the continuation of the previous rotated file, which may have ended in the middle of a line or a
   /// table.
   ///
@@ -268,6 +278,18 @@ public final class LogReader {
     if earlyText.count < 1_000, bytes.count < 1_000 { earlyText.append((line, bytes)) }
     countOther(bytes, line: line)
   }
+
+  /// Hands over the lines that were skipped as unrelated text since the last call, up to a thousand of them.
+  package func takeSkippedLines() -> [(line: Int, bytes: [UInt8])] {
+    defer { earlyText = [] }
+    return earlyText
+  }
+
+  /// The text of the last line, unless it was plain JSON.
+  package var lastText: [UInt8] { lastLine }
+  /// Whether the last record's values are all text, because its form has no types.
+  package var hasTextFields: Bool { lastForm == .logfmt || lastForm == .pattern || lastForm == .csv }
+  package var isInTable: Bool { lastForm == .csv }
 
   /// Counts a line that is certainly not an event.
   func countOther(_ bytes: [UInt8], line: Int) {

@@ -204,6 +204,16 @@ public final class LogRecord {
     return (offset, start.line + bytes[start.offset..<offset].count { $0 == 10 })
   }
 
+  /// The text before the line's JSON object or logfmt pairs.
+  package var prefix: [UInt8] { extras?.prefix ?? [] }
+
+  /// Lends out the tokens of the line, and the bytes that they refer to.
+  package func withContents<Result>(
+    _ body: (UnsafeRawBufferPointer, UnsafeBufferPointer<JSONText.Token>) -> Result
+  ) -> Result {
+    json.tokens.withUnsafeBufferPointer { body(bytes, $0) }
+  }
+
   /// The top-level value of the line.
   public var root: LogValue { LogValue(record: self, token: 0) }
 

@@ -294,5 +294,13 @@ public struct LogValue {
     return token.flatMap { record.fingerprint(record.tokens[$0]) }
   }
 
+  /// The value in JSON, or nil if it is missing.
+  package var json: String? {
+    validate()
+    guard let token = token.map({ record.tokens[$0] }) else { return nil }
+    let isText = token.kind == .string || token.kind == .escapedString
+    return isText ? JSON.string(record.string(token)).description : record.source(token)
+  }
+
   var source: String { token.map { record.source(record.tokens[$0]) } ?? "null" }
 }

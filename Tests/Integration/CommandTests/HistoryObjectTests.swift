@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Tests `distcheck history --object` with user-defined types.
+/// Tests `distcheck history --object` with user-defined types, and `--mapping`.
 @Suite(.timed) struct HistoryObjectTests {
   private static let examples = Checkout.root.appending(path: "Examples/Histories")
 
@@ -47,6 +47,37 @@ import Testing
     #expect(unknown.code == 65 && unknown.errors.contains("other.ndjson:8: the object type has no operation \"erase\""))
     #expect(
       try await history("other.ndjson --object revisions.swift --model linearizable --function erase=delete").code == 0)
+  }
+
+  /// A field that the mapping does not read may still mark a failure.
+  @Test func aMappingFindsTheOperations() async throws {
+    try copy("requests.swift") {
+      $0.replacing("    let code =", with: "    precondition(line[\"code\"] != \"999\")\n    let code =")
+    }
+    func run(_ change: @escaping (String) -> String) async throws -> Outcome {
+      try copy("requests.log", change)
+      return try await history("requests.log --mapping requests.swift --model linearizable")
+    }
+    func correct(_ text: String) -> String { text.replacing("code=200 body=one", with: "code=200 body=two") }
+
+    let stale = try await run { $0 }
+    #expect(
+      stale.code == 12 && stale.output.contains(#"→ "one""#) && stale.output.contains("line 10"),
+      "\(stale.output)\(stale.errors)")
+    #expect(try await run(correct).code == 0)
+    #expect(try await run { correct($0).replacing("code=504", with: "code=429") }.code == 12)
+    // A request without a response may have taken effect.
+    #expect(try await run { correct($0).replacing(/.*code=504.*\n/, with: "") }.code == 0)
+
+    let unread = try await run { correct($0).replacing("code=504", with: "code=204 stored=no") }
+    #expect(unread.code == 20 && unread.output.contains("--outcome fail:unread.stored=no"), "\(unread.output)")
+    let unreadable = try await run { $0.replacing("code=404", with: "code=fine") }
+    #expect(unreadable.code == 65 && unreadable.errors.contains("requests.log:3: code: \"fine\" is not an integer"))
+    let trap = try await run { $0.replacing("code=204", with: "code=999") }
+    #expect(
+      trap.code == 75 && trap.errors.contains("requests.swift: the mapping crashed")
+        && trap.errors.contains("requests.log:4"))
+    #expect(try await history("requests.log --object requests.swift").errors.contains("--object needs a"))
   }
 
   /// Each key has its own object. If the object's code traps, hangs or breaks its contract, the command stops

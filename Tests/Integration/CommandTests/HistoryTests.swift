@@ -15,6 +15,8 @@ import Testing
       _ = try workspace.write(name, String(contentsOf: Self.examples.appending(path: name), encoding: .utf8))
     }
     _ = try workspace.write("empty.ndjson", "")
+    _ = try workspace.write("unwritten.csv", "client,op,value,start,end\n0,write,1,1,2\n0,read,7,3,4\n")
+    _ = try workspace.write("text.log", "1-2 write a\n3-4 read a\n")
     _ = try workspace.write("cut.edn", "[{:process 0, :type :invoke,\n :f :read")
   }
 
@@ -26,11 +28,14 @@ import Testing
     ("- < write-skew.ndjson", 0, "standard input: satisfies strong snapshot isolation"),
     ("stale-read.edn --model linearizable --ignore 2 --ignore ping", 0, "satisfies linearizability"),
     (
-      "stale-read.edn --field time=none --field key=x --function a=read --function b=read --initial -1", 0,
+      "stale-read.edn --field time=none --field key=none --function a=read --function b=read --initial -1", 0,
       "initial value -1"
     ),
     ("write-skew.ndjson --model G2-item", 12, "violates absence of G2-item"),
     ("write-skew.ndjson stale-read.edn", 0, "checked separately. If they are parts of one history, pass --join"),
+    ("unwritten.csv", 12, "satisfies none of the models"),
+    ("stale-read.edn --model linearizable --outcome info:process=2", 0, "info:process=2 applies to 1 operation."),
+    (#"text.log --pattern '(?<start>\d+)-(?<end>\d+) (?<op>\w+) (?<value>\w+)'"#, 0, "satisfies linearizability"),
     ("empty.ndjson", 20, "has no operations, so there is nothing to check"),
   ])
   func verdicts(arguments: String, code: Int32, text: String) async throws {
@@ -52,8 +57,11 @@ import Testing
     ("stale-read.edn --svg none/a.svg", 70, "--svg none/a.svg: cannot be written: "),
     ("stale-read.edn --field thread=t", 64, "--field thread=t: write FIELD=NAME"),
     ("stale-read.edn --function a=jump", 64, "--function a=jump: write NAME=FUNCTION"),
+    ("stale-read.edn --outcome maybe:a=b", 64, "write MEANING:FIELD=VALUE, where MEANING is one of ok, info, "),
+    ("stale-read.edn --negative-balances", 65, "--negative-balances: the history has the type register, and not bank"),
+    ("text.log", 65, "name the fields with --pattern REGEX; or describe the layout in Swift with --mapping"),
     ("stale-read.edn --keys maybe", 64, "--keys maybe: write pairs or none"),
-    ("stale-read.edn --field process=client", 65, "the event has no field client"),
+    ("stale-read.edn --field process=client", 65, "--field process=client: there is no such field; the file has "),
     ("stale-read.edn --junit stale-read.edn", 64, "--junit stale-read.edn: would overwrite an input"),
     ("stale-read.edn --svg stale-read.edn", 64, "--svg stale-read.edn: would overwrite an input"),
     ("stale-read.edn --svg a --html a", 64, "--svg a: --html already writes to this file"),
@@ -85,6 +93,11 @@ import Testing
     for name in ["a.sarif", "a.md", "a.json"] {
       #expect(try workspace.contents(of: name).contains("violates linearizability"), "\(name)")
     }
+  }
+
+  @Test func aHistoryThatViolatesEveryModelFailsInReports() async throws {
+    let outcome = try await workspace.shell("\"$distcheck\" history unwritten.csv --junit junit.xml")
+    #expect(try outcome.code == 12 && workspace.contents(of: "junit.xml").contains("<failure"))
   }
 
   /// The values, the process and the file all have names that would run a script if they were taken for markup.

@@ -13,11 +13,11 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     abstract: "Check which consistency models a store's recorded history satisfies, and explain any violations.",
     discussion: """
       Reads histories from Jepsen, Maelstrom, Knossos, Elle, Porcupine, etcd, dbcop, Plume and AWDIT, as well as \
-      JSON and CSV (distcheck help histories). The format is detected from the content.
+      JSON, CSV and logs (distcheck help histories). The format is detected from the content.
 
-      The exit code is 0 if the models that you named hold, or if you named none, and 12 if one of them is violated. \
-      It is 20 if time ran out, the history has nothing to check, or it has a gap (see --allow). It is 65 if the \
-      history is unreadable or ambiguous, and 75 if the --object type failed.
+      The exit code is 0 if the models that you named hold, and 12 if one of them is violated. If you named none, it \
+      is 12 if every model is violated. It is 20 if time ran out, the history has nothing to check, or it has a gap \
+      (see --allow). It is 65 if the history is unreadable or ambiguous, and 75 if your Swift code failed.
       """)
 
   @Argument(help: "The history files, which may be compressed. Use \"-\" for standard input.", completion: .file())
@@ -68,7 +68,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
       throw ValidationError("--svg draws a single history; give only one file")
     }
     if paths.count(where: { $0 == "-" }) > 1 { throw ValidationError("-: standard input can be read only once") }
-    let inputs = paths + [reading.object].compactMap { $0 }
+    let inputs = paths + [reading.object, reading.mapping].compactMap { $0 }
     try reports.validate(inputs: inputs)
     if let picture, ReportOptions.isInput(picture, among: inputs.filter { $0 != "-" }) {
       throw ValidationError("--svg \(picture): would overwrite an input")
@@ -88,8 +88,10 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     do {
       var library: ObjectLibrary?
       if let path = reading.object { library = try await ObjectLibrary.load(path) }
+      var mapping: MappingLibrary?
+      if let path = reading.mapping { mapping = try await MappingLibrary.load(path) }
       for (paths, file) in zip(histories, files) {
-        guard let report = check(paths, file, against: library, &results) else { continue }
+        guard let report = check(paths, file, mapping, against: library, &results) else { continue }
         if file.status == .inconclusive, report.canAcceptGaps { gaps += report.gaps }
         if file.status == .inconclusive, readings.isEmpty {
           let first = report.gaps.first { !$0.readings.isEmpty }?.readings ?? []
@@ -135,14 +137,15 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
 
   /// Returns nil if the file was not checked.
   private func check(
-    _ paths: [String], _ file: Ledger.Entry, against library: ObjectLibrary?, _ results: inout HistoryResults
+    _ paths: [String], _ file: Ledger.Entry, _ mapping: MappingLibrary?, against library: ObjectLibrary?,
+    _ results: inout HistoryResults
   ) -> HistoryReport? {
     guard Interrupts.count == 0 else {
       results.add(CommandError(.inconclusive, "\(file.name): interrupted"), of: file)
       return nil
     }
     do {
-      let report = try check(paths, against: library)
+      let report = try check(paths, mapping, against: library)
       results.add(report, of: file)
       return report
     } catch {
@@ -169,10 +172,12 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     return words.map(\.shellWord).joined(separator: " ")
   }
 
-  private func check(_ paths: [String], against library: ObjectLibrary?) throws(CommandError) -> HistoryReport {
+  private func check(_ paths: [String], _ mapping: MappingLibrary?, against library: ObjectLibrary?)
+    throws(CommandError) -> HistoryReport
+  {
     let name = Self.name(of: paths)
     let deadline = timeout.limit.map { ContinuousClock.now + $0.duration }
-    var history = try read(paths, name: name, until: deadline)
+    var history = try read(paths, name: name, mapping, until: deadline)
     let limit = deadline.map { max($0 - .now, .zero) } ?? Self.defaultLimit
 
     defer { library?.endHistory() }
@@ -217,7 +222,9 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     )
   }
 
-  private func read(_ paths: [String], name: String, until deadline: ContinuousClock.Instant?) throws(CommandError)
+  private func read(
+    _ paths: [String], name: String, _ mapping: MappingLibrary?, until deadline: ContinuousClock.Instant?
+  ) throws(CommandError)
     -> RecordedHistory
   {
     for path in paths where path != "-" { try requireFile(path) }
@@ -226,6 +233,10 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     options.models = models.compactMap { ConsistencyModel(resolving: $0) }
     func isStopped() -> Bool { Interrupts.count > 0 || deadline.map { ContinuousClock.now >= $0 } ?? false }
     do {
+      if let mapping {
+        let mapped = files.map { ($0.name, mapping.lines(of: $0, options, until: deadline, isStopped: isStopped)) }
+        return try RecordedHistory(mapped: mapped, name: name, options: options, isStopped: isStopped)
+      }
       return try files.count > 1
         ? RecordedHistory(joining: files, name: name, options: options, isStopped: isStopped)
         : RecordedHistory(reading: files[0].path, name: name, options: options, isStopped: isStopped)
@@ -235,7 +246,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   }
 
   static func status(of report: HistoryReport) -> Status {
-    if report.isSelective, report.summary == .violated { return .safety }
+    if report.isSelective && report.summary == .violated || report.violatesEveryModel { return .safety }
     if report.summary == .empty || report.isStopped || report.history.reading.stoppedAtLine != nil {
       return .inconclusive
     }
@@ -260,8 +271,9 @@ extension HistoryCommand: GroupsOptions {
   static let helpGroups: HelpGroups = [
     "MOST USED": [.model, .join, .svg, .html, .json, .timeout],
     "HOW TO READ THE FILE": [
-      .type, .field, .function, .keys, .initial, .timeUnit, .cells, .error, .ignore, .ignoreReply, .allow, .truncated,
-      .versions, .negativeBalances, .object,
+      .type, .field, .function, .keys, .initial, .timeUnit, .cells, .error, .outcome, .ignore, .ignoreReply, .allow,
+      .truncated,
+      .versions, .negativeBalances, .pattern, .mapping, .object,
     ],
     "REPORTS FOR CI": OptionGroups.reportsForCI,
   ]

@@ -5,7 +5,8 @@ import DistCheckReporting
 
 /// Records the results of `distcheck history` in the ledger, and collects them for the report files.
 ///
-/// Each model that the user named is a test case. Otherwise violations do not fail the run, so a file is a single case.
+/// Each model that the user named is a test case. Otherwise a file is a single case, which fails only if it violates
+/// every model.
 struct HistoryResults {
   private let wantsPage: Bool
   private var models: [ModelRun] = []
@@ -31,7 +32,15 @@ struct HistoryResults {
 
     var cases = report.isSelective && report.summary != .empty ? report.findings.map { result(of: $0, in: report) } : []
     let status = HistoryCommand.status(of: report)
-    if cases.isEmpty || status != .success && cases.allSatisfy({ $0.status == .passed }) {
+    if cases.isEmpty, status == .safety {
+      let lines = report.findings.weakestViolated(in: report.lattice).compactMap { finding in
+        if case .violated(let violation) = finding.verdict { report.explanation(of: violation).line } else { nil }
+      }
+      cases.append(
+        ModelRun(
+          history: report.file, model: "all models", status: .failed, verdict: report.conclusion, line: lines.first,
+          details: Array(report.text().dropFirst())))
+    } else if cases.isEmpty || status != .success && cases.allSatisfy({ $0.status == .passed }) {
       let text = Array(report.text().dropFirst())
       var whole = ModelRun(
         history: report.file, model: "all models", status: status == .success ? .passed : .inconclusive,

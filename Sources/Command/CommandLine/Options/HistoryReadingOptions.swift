@@ -67,7 +67,7 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     name: .customLong("ignore"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Ignore the events of this function or process, or ignore this field in replies.", valueName: "name")
+      "Ignore the events of this function or process, or ignore this unused field.", valueName: "name")
   )
   var ignored: [String] = []
 
@@ -91,6 +91,32 @@ struct HistoryReadingOptions: ParsableArguments {
   var errors: [(String, String)] = []
 
   @Option(
+    name: .customLong("outcome"), parsing: .singleValue,
+    help: ArgumentHelp(
+      """
+      What a value in a field means for its operation, as in info:acked=false: \(Self.outcomeMeanings). In the value, * \
+      stands for any text, and null for a missing field.
+      """,
+      valueName: "meaning:field=value"),
+    transform: { text in
+      guard let rule = OutcomeRule(text) else {
+        throw ValidationError("write MEANING:FIELD=VALUE, where MEANING is one of \(Self.outcomeMeanings)")
+      }
+      return rule
+    })
+  var outcomes: [OutcomeRule] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "For plain text, a regular expression whose named groups are the fields of a line.", valueName: "regex"))
+  var pattern: String?
+
+  @Option(
+    help: ArgumentHelp("Find the operations with the HistoryMapping in this Swift file.", valueName: "file"),
+    completion: .file())
+  var mapping: String?
+
+  @Option(
     name: .customLong("allow"), parsing: .singleValue,
     help: ArgumentHelp(
       "Accept the history even if part of it could not be checked for this reason. Repeatable.", valueName: "gap"))
@@ -106,6 +132,7 @@ struct HistoryReadingOptions: ParsableArguments {
     RecordedHistory.ObjectType.allCases.map(\.rawValue) + [RecordedHistory.Workload.uniqueIDs, .kafka].map(\.rawValue)
   private static let meanings: String = (ErrorMeaning.allCases.map(\.rawValue) + [ReadingOptions.success]).joined(
     separator: ", ")
+  private static let outcomeMeanings: String = OutcomeRule.Meaning.allCases.map(\.rawValue).joined(separator: ", ")
   private static let roles: [String] =
     ReadingOptions.Field.allCases.map(\.rawValue) + ReadingOptions.Role.allCases.map(\.rawValue)
   private static let fieldNames: String = roles.joined(separator: ", ")
@@ -156,6 +183,8 @@ struct HistoryReadingOptions: ParsableArguments {
     options.allowsNegativeBalances = negativeBalances
     options.acknowledged = Set(acknowledged)
     for (text, meaning) in errors { options.setError(text, to: meaning) }
+    options.outcomes = outcomes
+    options.pattern = pattern
     options.allowedGaps = Set(allowedGaps)
     options.mayBeTruncated = truncated
     return options

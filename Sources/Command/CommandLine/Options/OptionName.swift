@@ -5,8 +5,10 @@ enum OptionName: String, CaseIterable, CustomStringConvertible {
   case checkpointEvery, codeQuality, config, constants, `continue`, coverage, coverageFile, depth, distributed
   case drivers, error, exact, explain, explainGuards, faults, fewestFaults, field, from, full, function, goal, hidden
   case hiddenSteps, html, ignore, ignoreReply, independentWalks, initial, join, json, junit, keepLateRequests, keys
-  case lanes, length, line, list, log, lossy, markdown, maxDepth, maxStates, memory, minimize, model, mostFaults
-  case mutate, negativeBalances, networkSets, nightly, noInference, noRewrite, noSelfCheck, object, optimize, output
+  case lanes, length, line, list, log, lossy, mapping, markdown, maxDepth, maxStates, memory, minimize, model,
+    mostFaults
+  case mutate, negativeBalances, networkSets, nightly, noInference, noRewrite, noSelfCheck, object, optimize, outcome,
+    output
   case pattern, plot, precision, problems, property, reduce, replay, replyTimeout, safety, sarif, save, scheduler
   case seed, selfCheck, separate, shard, show, sieve, smt, spill, statistics, storage, strategy, strict, stub, svg
   case symmetry, tables, terminal, threads, timeUnit, timeout, tour, traceFormat, traceTo, truncated, type, verbose

@@ -148,7 +148,7 @@ package final class Builds: Sendable {
   /// All builds of a file have the same warnings, so they are printed only once.
   private func show(_ outcome: SpecificationCompiler.Outcome) {
     ProgressLine.clear()
-    if file.object == nil, isNew(file.path) {
+    if !file.isForHistories, isNew(file.path) {
       for part in file.parts {
         SourceHints.ignoredInitialStates(in: part.source, path: part.path).forEach(Terminal.inform)
       }

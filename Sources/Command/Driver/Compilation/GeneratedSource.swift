@@ -7,7 +7,9 @@ enum GeneratedSource {
   ///
   /// - Parameter traits: The result of `traits(of:importsPackage:)`, which is the same for all builds.
   static func main(for file: SpecificationFile, build: Build, traits: String, importsPackage: Bool) -> String {
-    let text = file.object.map { library(for: $0.name) } ?? program(for: file, build: build, traits: traits)
+    let parts = [file.object.map { library(for: $0.name) }, file.historyMapping.map { library(mapping: $0.name) }]
+    let text =
+      file.isForHistories ? parts.compactMap(\.self).joined() : program(for: file, build: build, traits: traits)
     return text + shadows(for: file) + (importsPackage ? TrapMessages.source : "")
   }
 
@@ -115,6 +117,22 @@ enum GeneratedSource {
     public func distcheckForget(_ operationsToo: Bool) { distcheckHost.forget(operationsToo: operationsToo) }
     @_cdecl("distcheck_step")
     public func distcheckStep(_ operation: Int, _ state: Int) -> Int { distcheckHost.state(after: operation, in: state) }
+
+    """
+  }
+
+  /// The function that `MappingLibrary` calls.
+  private static func library(mapping type: String) -> String {
+    """
+    import DistCheck
+    @_cdecl("distcheck_map")
+    public func distcheckMap(
+      _ path: UnsafePointer<CChar>, _ name: UnsafePointer<CChar>, _ pattern: UnsafePointer<CChar>?,
+      _ isForObject: Bool, _ context: UnsafeMutableRawPointer?, _ receiver: HistoryMappingHost.Receiver
+    ) {
+      HistoryMappingHost(\(type)(), isForObject: isForObject, context: context, receiver: receiver)
+        .read(path, name: name, pattern: pattern)
+    }
 
     """
   }

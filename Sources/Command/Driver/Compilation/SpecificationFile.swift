@@ -35,6 +35,12 @@ package struct SpecificationFile: Sendable {
   /// The type that histories are checked against, if the file is compiled for `distcheck history --object`.
   package private(set) var object: Declaration?
 
+  /// The type that finds the operations of a history, if the file is compiled for `distcheck history --mapping`.
+  private(set) var historyMapping: Declaration?
+
+  /// Whether the file becomes a library that `distcheck history` loads.
+  var isForHistories: Bool { object != nil || historyMapping != nil }
+
   package var path: String { file.path }
   package var source: String { file.source }
   package var url: URL { file.url }
@@ -62,14 +68,17 @@ package struct SpecificationFile: Sendable {
   package init(objectAt path: String) throws(CommandError) {
     file = try SourceFile(path: path)
     specifications = []
-    let found = try Self.declarations(of: ["RecordedObject"], in: file)
-    guard found.count == 1, found[0].sizeNames.isEmpty else {
+    let objects = try Self.declarations(of: ["RecordedObject"], in: file)
+    let mappings = try Self.declarations(of: ["HistoryMapping"], in: file)
+    guard max(objects.count, mappings.count) == 1, (objects + mappings).allSatisfy(\.sizeNames.isEmpty) else {
       throw CommandError(
         .notASpecification,
-        "\(path): must contain exactly one \"struct Name: RecordedObject\", without generic parameters"
+        "\(path): must contain exactly one \"struct Name: RecordedObject\" for --object, or one "
+          + "\"struct Name: HistoryMapping\" for --mapping, without generic parameters"
       )
     }
-    object = found[0]
+    object = objects.first
+    historyMapping = mappings.first
     continuations = try addFiles(namedIn: file)
   }
 

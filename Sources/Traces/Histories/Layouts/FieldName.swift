@@ -64,8 +64,8 @@ struct FieldName {
   private static let processes: Set<String> = set(
     "process proc pid client cid thread tid worker session goroutine caller")
   private static let places: Set<String> = set(
-    "node server host replica leader peer region zone port ip via term epoch attempt attempts retry "
-      + "retries level phase round run seq")
+    "node server host replica leader peer region zone port ip via term epoch attempt attempts retry retries round run seq"
+  )
   private static let keys: Set<String> = set("key k")
   private static let objects: Set<String> = set(
     "object obj register reg path account entity item row doc variable var table bucket collection namespace")
@@ -86,7 +86,13 @@ struct FieldName {
 
   var isProcess: Bool { has(Self.processes, beside: Self.identifiers) }
   /// Whether the field says where or in which attempt an operation ran.
-  var isPlace: Bool { has(Self.places, beside: Self.identifiers) }
+  var isPlace: Bool {
+    has(Self.places, beside: Self.identifiers)
+      || words.count == 1
+        && Self.identifiers.contains {
+          words[0].hasSuffix($0) && Self.places.contains(String(words[0].dropLast($0.count)))
+        }
+  }
   var isKey: Bool { has(Self.keys, beside: Self.identifiers.union(Self.objects)) }
   var isObject: Bool { has(Self.objects, beside: Self.identifiers) }
   var isRequest: Bool { words.count == 1 && Self.requests.contains(words[0]) }

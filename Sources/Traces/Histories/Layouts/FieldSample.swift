@@ -26,7 +26,11 @@ struct FieldSample {
   /// The names of the top-level fields, and then those of the nested ones, in order of appearance.
   private(set) var names: [String] = []
   private(set) var nestedNames: [String] = []
+  /// The names of the elements of lists, such as `args.2`, without the first two.
+  private(set) var elementNames: [String] = []
   private(set) var items: [Item] = []
+  /// Whether some field holds the name of a built-in function.
+  private(set) var hasKnownFunction: Bool = false
   private(set) var isTable: Bool = false
   private var known: Set<String> = []
   /// The first name with each plain form.
@@ -51,22 +55,32 @@ struct FieldSample {
   /// Whether the items are events with no fields but the standard ones, which need no inference.
   var isStandard: Bool {
     let standard = ["process", "type", "f", "key", "value", "time", "index", "error", "final", "final?", "node"]
-    return names.allSatisfy(standard.contains) && items.allSatisfy { CSVTable.types.contains($0["type"]?.text ?? "") }
+    let conditions = ["if-version", "if-absent", "if-value"]
+    // Without a condition, a version may itself be one.
+    let versions = names.contains(where: conditions.contains) ? ["version"] : []
+    return names.allSatisfy((standard + conditions + versions).contains)
+      && items.allSatisfy { CSVTable.types.contains($0["type"]?.text ?? "") }
   }
 
-  /// Returns nil unless one of the first lines is the header of a table.
-  init?(table lines: [[UInt8]], size: Int) {
-    self.init(size: size)
-    func header(at index: Int) -> CSV? {
-      guard let header = CSV(header: lines[index], allowsOneColumn: false), header.names.count > 2 else { return nil }
+  /// The number of lines that `header(in:)` looks at.
+  static var linesWithHeader: Int { 26 }
+
+  /// The header of a table, and its index, if one of the first lines is one.
+  static func header(in lines: [[UInt8]]) -> (index: Int, header: CSV)? {
+    for index in lines.indices.prefix(20) {
+      guard let header = CSV(header: lines[index], allowsOneColumn: false), header.names.count > 2 else { continue }
       var row = header.emptyRow
       let fits = lines[(index + 1)...].prefix(5).contains { line in
         line.withUnsafeBytes { row.split($0) } && row.cells.count == header.names.count
       }
-      return fits && !header.names.contains { $0.contains { "{}[]".contains($0) } } ? header : nil
+      if fits, !header.names.contains(where: { $0.contains { "{}[]".contains($0) } }) { return (index, header) }
     }
-    guard let start = lines.indices.prefix(20).first(where: { header(at: $0) != nil }), let header = header(at: start)
-    else { return nil }
+    return nil
+  }
+
+  init?(table lines: [[UInt8]], size: Int) {
+    self.init(size: size)
+    guard let (start, header) = Self.header(in: lines) else { return nil }
 
     isTable = true
     var row = header.emptyRow
@@ -105,17 +119,32 @@ struct FieldSample {
     for (token, value) in event.members(0).prefix(256) {
       let name = event.shown(token)
       if register(name) { names.append(name) }
-      guard event.kind(value) != .null else { continue }
+      guard event.kind(value) != .null else {
+        if !item.isEmpty { item[Self.nullName(name)] = Cell(type: .null) }
+        continue
+      }
 
       let cell = Self.cell(value, event, depth: 0)
       item[name] = cell
+      if !hasKnownFunction {
+        hasKnownFunction = ([cell] + cell.parts).contains { Self.plain.meaning(ofFunction: $0.text) != nil }
+      }
+      for (position, part) in cell.parts.enumerated().dropFirst(2) where cell.type == .list && part.isScalar {
+        if register("\(name).\(position)") { elementNames.append("\(name).\(position)") }
+        if part.type != .null { item["\(name).\(position)"] = part }
+      }
       for (inner, part) in zip(cell.names, cell.parts) where nestedNames.count < 256 {
         if register("\(name).\(inner)") { nestedNames.append("\(name).\(inner)") }
-        if part.type != .null { item["\(name).\(inner)"] = part }
+        item[part.type == .null ? Self.nullName("\(name).\(inner)") : "\(name).\(inner)"] = part
       }
     }
     if !item.isEmpty { items.append(item) }
   }
+
+  private static let plain: ReadingOptions = ReadingOptions()
+
+  /// The name under which an item notes that it has a field, but with the value null.
+  static func nullName(_ name: String) -> String { "\0\(name)" }
 
   /// Returns whether the name is new.
   private mutating func register(_ name: String) -> Bool {

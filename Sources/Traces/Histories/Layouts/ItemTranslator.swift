@@ -28,19 +28,21 @@ struct ItemTranslator {
   }
 
   /// Returns whether `buffer` holds a translation. Otherwise the item is to be read as it is.
-  mutating func translate(_ item: EventText) throws(LogError) -> Bool {
-    guard layout.translates else {
-      if layout.hasRecords { for (name, _) in item.members(0) { _ = try use(of: name, in: item) } }
-      return false
-    }
+  mutating func translate(_ item: EventText, _ traits: borrowing OperationTraits) throws(LogError) -> Bool {
+    guard layout.translates else { return false }
 
     buffer.removeAll()
     values.removeAll(keepingCapacity: true)
     let map = buffer.open(.object)
-    let (type, name) = try sortFields(of: item)
+    let (type, name) = sortFields(of: item)
     // Anything else is unrelated output.
     guard layout.hasRecords ? name != nil || layout.functionField == nil : type != nil else { return false }
-    let function = name.flatMap { options.function(named: Self.word($0, item)) }
+    let named = name.flatMap { options.function(named: Self.word($0, item)) }
+    if let list = values[.arguments] { sortArguments(list, of: name.map(item.shown), named, item) }
+    // A condition decides what an update's errors mean.
+    let function = appendCondition(of: named, item, traits) ? .cas : named
+    let isVersion = layout.isConditionAlsoVersion && named?.returnsValue == true
+    append("version", values[isVersion ? .ifVersion : .version], item)
 
     var outcome = try outcome(of: item, function)
     var isCall = false
@@ -52,7 +54,7 @@ struct ItemTranslator {
       append(outcome)
     }
     if let error = outcome.error, !isCall { append("error", text: error) }
-    try appendValues(item, function, isCall: isCall)
+    try appendValues(item, named, isCall: isCall)
     buffer.close(map)
     return true
   }
@@ -64,12 +66,12 @@ struct ItemTranslator {
   // MARK: Fields
 
   /// Copies the fields that stay as they are, and notes the others. Returns the event's type and the operation's name.
-  private mutating func sortFields(of item: EventText) throws(LogError) -> (type: Value?, function: Value?) {
+  private mutating func sortFields(of item: EventText) -> (type: Value?, function: Value?) {
     var type: Value?
     var function: Value?
     for (name, value) in item.members(0) {
       let isNull = item.kind(value) == .null
-      switch try use(of: name, in: item) {
+      switch use(of: name, in: item) {
       case .copied: copy(name, value, item)
       case .type: type = isNull ? nil : value
       case .function where isNull: break
@@ -78,18 +80,17 @@ struct ItemTranslator {
         buffer.append(name, of: item)
         buffer.append(string: Self.word(value, item))
       case .role(.timeout): if !isNull, isSet(item.shown(value)) { values[.timeout] = value }
-      case .role(.arguments):
-        let parts = Array(item.elements(value))
-        values[.key] = parts.first
-        if parts.count > 1 { values[.value] = parts.last }
-        if parts.count > 2 { values[.expected] = parts[1] }
-      case .role(let role): if !isNull || role == .value && values[role] == nil { values[role] = value }
+      case .role(let role):
+        if !isNull || role == .ifVersion || role == .value && values[role] == nil { values[role] = value }
       case .parent(let parts, let own, let isKept):
-        for (inner, part) in item.members(value) where item.kind(part) != .null {
+        for (inner, part) in item.members(value) {
           for (wanted, role) in parts where wanted == item.shown(inner) && (role != .timeout || isSet(item.shown(part)))
           {
-            values[role] = part
+            if item.kind(part) != .null || role == .ifVersion { values[role] = part }
           }
+        }
+        for (position, part) in item.elements(value).enumerated() where item.kind(part) != .null {
+          for (wanted, role) in parts where Int(wanted) == position { values[role] = part }
         }
         if let own, !isNull { values[own] = value } else if isKept { copy(name, value, item) }
       }
@@ -102,7 +103,32 @@ struct ItemTranslator {
     return (type, function)
   }
 
-  private mutating func use(of token: Value, in item: EventText) throws(LogError) -> Use {
+  /// Takes apart a list of a key and its values. `UnexplainedValues` looks at any other elements.
+  private mutating func sortArguments(_ list: Value, of name: String?, _ function: Function?, _ item: EventText) {
+    let parts = Array(item.elements(list))
+    let isSwap = function == .cas && parts.count > 2
+    let position = isSwap ? 2 : name.flatMap { layout.valuePositions[$0] } ?? 1
+    values[.key] = parts.first
+    if isSwap { values[.expected] = parts[1] }
+    if position < parts.count { values[.value] = parts[position] }
+  }
+
+  /// Appends the condition of an update, and returns whether there is one.
+  private mutating func appendCondition(of function: Function?, _ item: EventText, _ traits: borrowing OperationTraits)
+    -> Bool
+  {
+    guard let function, function.mayHaveCondition else { return false }
+    let expected = function == .cas ? nil : values[.expected].flatMap { item.isText($0, "") ? nil : $0 }
+    let requiresAbsence =
+      values[.ifAbsent].map { isSet(item.shown($0)) } == true || traits.requiresAbsence(item.item, function)
+
+    append("if-value", expected, item)
+    append("if-version", values[.ifVersion], item)
+    if requiresAbsence { append("if-absent", text: "true") }
+    return expected != nil || requiresAbsence || values[.ifVersion].map(item.kind) ?? .null != .null
+  }
+
+  private mutating func use(of token: Value, in item: EventText) -> Use {
     let index = Int(spellings.number(of: token, in: item))
     guard index == uses.count else { return uses[index] }
 
@@ -119,21 +145,8 @@ struct ItemTranslator {
       uses.append(.parent(parts, own: layout.roles[name], isKept: isMessage))
     } else {
       uses.append(layout.roles[name].map(Use.role) ?? .copied)
-      if layout.hasRecords, layout.roles[name] == nil { try refuse(ifLate: name, in: item) }
     }
     return uses[index]
-  }
-
-  /// A rare failure may be marked by a field that none of the first records has.
-  private func refuse(ifLate name: String, in item: EventText) throws(LogError) {
-    let field = FieldName(name)
-    guard !layout.sampledNames.contains(name), field.isError || field.isFailure, !options.ignored.contains(name),
-      !["error", "err", "unknown", "timeout", "timedout", "persisted"].contains(RecordLayout.plain(name)),
-      RecordLayout.hasTimes(item) || layout.translates
-    else { return }
-    throw LogError(
-      "the field \(name) first appears here; if it marks a failure, pass --field \(field.isError ? "error" : "timeout")="
-        + "\(name), and otherwise --ignore \(name)", file: file, line: item.line)
   }
 
   private mutating func copy(_ name: Value, _ value: Value, _ item: EventText) {

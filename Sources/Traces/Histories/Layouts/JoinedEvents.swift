@@ -5,6 +5,7 @@ struct JoinedEvents {
   private struct Event {
     var value: EventText.Value
     var line: Int
+    var item: UnexplainedValues.Item
     var time: Int128
     var isCall: Bool
   }
@@ -41,7 +42,8 @@ struct JoinedEvents {
       buffer.append(string: "\(files.count - 1)")
     }
     buffer.close(value)
-    files[files.count - 1].append(Event(value: value, line: event.line, time: time.ticks, isCall: isCall))
+    files[files.count - 1].append(
+      Event(value: value, line: event.line, item: event.item, time: time.ticks, isCall: isCall))
   }
 
   /// `parser` must not have received any events yet.
@@ -85,7 +87,7 @@ struct JoinedEvents {
         if number & 1023 == 1023, parser.isStopped() { throw parser.builder.error("reading was stopped", next.line) }
         event.removeAll()
         event.append(next.value, of: all)
-        try event.withText(line: next.line) { event throws(LogError) in try parser.addEvent(event) }
+        try event.withText(line: next.line, item: next.item) { event throws(LogError) in try parser.addEvent(event) }
       }
     }
     return try parser.finish()

@@ -96,6 +96,7 @@ extension LayoutInference {
       options.refusals.insert(isZero ? "1" : "0")
       layout.choices.append("\(isZero ? 0 : 1) in \(name) is success")
     }
+    doubtFailures(among: words, in: name)
     let isPlain = words.allSatisfy { OperationRecords.isStatus($0) && ErrorMeaning(declaredFor: $0, given) == nil }
     let isKnown = layout.hasRecords && (name == known || name == asType) && given.roles[.status] == nil
     guard !(isKnown && isPlain && given.successes.isEmpty) else { return }
@@ -110,13 +111,22 @@ extension LayoutInference {
           doubt: "whether \(name)=false means that the store has refused", own: [Option("--error", "false=info")],
           other: [Option("--error", "false=mismatch")], isLikelier: true))
     }
+  }
+
+  /// Most programs also call it a failure if they have got no answer. The manual's `fail` is believed, unless the
+  /// operation's own error says that there was no answer.
+  private mutating func doubtFailures(among words: Set<String>, in name: String) {
+    let errors = layout.field(for: .error) ?? sample.spelling(of: "error") ?? sample.spelling(of: "err")
+    let hasUnknowns = words.contains { OutcomeWords.status($0, given) == .outcome(.unknown) }
     for word in words.sorted()
-    where OutcomeWords.doubtfulFailures.contains(word.lowercased()) && ErrorMeaning(declaredFor: word, given) == nil {
+    where OutcomeWords.status(word, given) == .outcome(.failed) && given.outcome(declaredFor: word) == nil {
+      let texts = cells(errors, in: operations.filter { $0[name]?.text == word }).map(\.text)
+      let isManualWord = word == "fail" && !texts.contains { ErrorMeaning(of: $0, given) == .info }
+      if word.lowercased() == "fail", isManualWord || hasUnknowns { continue }
       alternatives.append(
         .init(
           doubt: "whether an operation with the status \(word) can have taken effect",
-          own: [Option("--error", "\(word)=fail")],
-          other: [Option("--error", "\(word)=info")]))
+          own: [Option("--error", "\(word)=fail")], other: [Option("--error", "\(word)=info")]))
     }
   }
 
@@ -139,11 +149,6 @@ extension LayoutInference {
 
       if chosen != nil || isSetting {
         if isKnown || isSetting { assign(.none, to: name) }
-        guard chosen == nil, isFlag, marked < operations.count else { continue }
-        alternatives.append(
-          .init(
-            doubt: "whether \(name) marks the operations that got no answer", own: [Self.option("timeout", nil)],
-            other: [Self.option("timeout", name)]))
       } else if isKnown, cells.allSatisfy({ OperationRecords.isZero($0.text) || OutcomeWords.flag($0.text) != false }) {
         used.insert(name)
       } else {
@@ -152,48 +157,18 @@ extension LayoutInference {
     }
   }
 
-  /// Whatever a field is called, it may mark failures if a few operations have another value in it than the rest, and
-  /// none of those has returned anything.
-  mutating func findMarkers() {
-    guard hasOwnOutcomes else { return }
-    for name in unused + unusedNested where !FieldName.leaf(name).isPlace && cells(name).allSatisfy(\.isScalar) {
-      guard !FieldName.leaf(name).isArgument, !isStandard(name, "ok", "success") else { continue }
-      let own = cells(name, in: operations)
-      if layout.hasRecords, result == nil, given.roles[.result] == nil, !own.isEmpty, own.count == conditionals.count,
-        cells(name, in: conditionals).count(where: { $0.type == .boolean }) == own.count
-      {
-        layout.readsValues = true
-        result = name
-        assign(.result, to: name)
-        continue
-      }
-
-      let groups = Dictionary(grouping: operations) { $0[name]?.text ?? "" }
-      guard 2...6 ~= groups.count,
-        let (usual, most) = groups.max(by: { ($0.value.count, $0.key) < ($1.value.count, $1.key) }),
-        2 * most.count > operations.count, !tellsFunction(name)
-      else { continue }
-      let marked = groups.filter { $0.key != usual && !$0.key.isEmpty }
-      let hasAnswers = marked.values.joined().contains { item in
-        function(of: item)?.returnsValue == true
-          && returned.flatMap { item[$0] }.map { !OutcomeWords.isPlaceholder($0.text) } == true
-      }
-      guard !marked.isEmpty, !hasAnswers, let other = options(marking: marked.keys.sorted(), in: name, usual: usual)
-      else { continue }
-      alternatives.append(
-        .init(
-          doubt: "whether \(name) marks the operations that failed", own: [Option("--ignore", name)], other: other,
-          isLikelier: true, field: name))
+  /// A Boolean that exactly the conditional operations have is their result.
+  mutating func findFlagOfConditionals() {
+    guard layout.hasRecords, result == nil, given.roles[.result] == nil, !conditionals.isEmpty else { return }
+    let flag = (unused + unusedNested).first { name in
+      !FieldName.leaf(name).isArgument && !isStandard(name, "ok", "success")
+        && cells(name, in: operations).count == conditionals.count
+        && cells(name, in: conditionals).count { $0.type == .boolean } == conditionals.count
     }
-  }
-
-  private func options(marking words: [String], in name: String, usual: String) -> [Option]? {
-    if OutcomeWords.isNoError(usual, given) {
-      return given.roles[.timeout] == nil ? [Self.option("timeout", name)] : nil
-    }
-    guard layout.field(for: .status) == nil, OutcomeWords.status(usual, given) == .outcome(.ok) else { return nil }
-    let unknown = words.filter { [nil, .refusal].contains(OutcomeWords.status($0, given)) }
-    return [Self.option("status", name)] + unknown.map { Option("--error", "\($0)=info") }
+    guard let flag else { return }
+    layout.readsValues = true
+    result = flag
+    assign(.result, to: flag)
   }
 
   /// Finds a flag that says whether a read has found a value, beside a placeholder such as 0.
@@ -225,7 +200,7 @@ extension LayoutInference {
       }
       alternatives.append(
         .init(
-          doubt: "whether \(name) says that a read found nothing", own: [Self.option("found", nil)],
+          doubt: "whether \(name) says that a read found nothing", own: [Option("--ignore", name)],
           other: [Self.option("found", name)], isLikelier: true, field: name))
     }
   }

@@ -18,11 +18,13 @@ extension LayoutInference {
     if layout.hasRecords || given.roles[.result] != nil || hasOwnNames {
       findResult()
     }
+    findPositionsOfValues()
     findWordsInResults()
 
     let swaps = cells(argument, in: items.filter { function(of: $0) == .cas })
     let isSplit = !sample.isTable && !swaps.isEmpty && swaps.allSatisfy(\.isScalar)
-    if swaps.isEmpty, let old = named(given.roles[.expected]) ?? unused.first(where: { FieldName($0).isExpectation }),
+    if swaps.isEmpty, !conditionals.isEmpty,
+      let old = named(given.roles[.expected]) ?? unused.first(where: { FieldName($0).isExpectation }),
       let new = unused.first(where: { FieldName($0).isArgument && !cells($0, in: conditionals).isEmpty })
     {
       // A `cas` has a field of its own for its new value.
@@ -226,7 +228,7 @@ extension LayoutInference {
     let texts = cells(returned, in: plain).filter { $0.type == .string || $0.text == "-1" }.map(\.text)
     let isCounter = items.contains { function(of: $0) == .add }
     for word in Set(texts).subtracting(written).sorted() where !(isCounter && word == "-1") {
-      let isDeclared = given.errors.contains { $0.text == word }
+      let isDeclared = given.errors.contains { !$0.text.isEmpty && word.contains($0.text) }
       let status = OutcomeWords.status(word, given)
       if OutcomeWords.maySayNothing(word), !isDeclared, status != .outcome(.ok), status == nil || returned != result {
         alternatives.append(
@@ -344,11 +346,29 @@ extension LayoutInference {
         other: [Option("--cells", "text")], isLikelier: true))
   }
 
+  /// A log has no types, so a value such as `1.10` may be a number or a text.
+  mutating func doubtNumbersInText() {
+    let cells = [argument, returned, key].flatMap { self.cells($0) }
+    guard given.cells == nil,
+      let cell = cells.first(where: {
+        $0.type == .string && Array($0.text.utf8).withUnsafeBytes(CellLiteral.form) == .number
+      })
+    else { return }
+    alternatives.append(
+      .init(
+        doubt: "whether \(cell.text) is a number", own: [Option("--cells", "text")], other: [Option("--cells", "typed")]
+      ))
+  }
+
   /// The translation writes the values itself, so it has to know their fields even if they are standard.
   private mutating func finishTranslation() {
     guard layout.translates else { return }
     if let argument, !argument.contains(".") || sample.names.contains(argument), layout.roles[argument] == nil {
       assign(.value, to: argument, isStandard: true)
+    }
+    for role in [FieldLayout.Role.ifVersion, .ifAbsent]
+    where used.contains(role.rawValue) && layout.roles[role.rawValue] == nil {
+      assign(role, to: role.rawValue, isStandard: true)
     }
     if let result, layout.roles[result] == nil { assign(.result, to: result, isStandard: true) }
     if layout.roles[named(given.fields[.value]).flatMap(\.self) ?? ""] != nil { options.fields[.value] = nil }

@@ -17,6 +17,8 @@ struct LayoutInference {
     var isLikelier: Bool = false
     /// The unused field to which the other reading gives a role. Two such readings of one field exclude each other.
     var field: String?
+    /// Whether the other reading only makes writes conditional, so that it cannot explain a violation.
+    var addsConditions: Bool = false
   }
 
   let sample: FieldSample
@@ -47,8 +49,14 @@ struct LayoutInference {
     self.options = options
     items = sample.items
     guard !items.isEmpty else { return }
-    layout.sampledNames = Set(sample.names)
 
+    try requireGivenFields()
+    try findRoles()
+    try requireGivenRoles()
+    noteFields()
+  }
+
+  private mutating func findRoles() throws(LogError) {
     findFunction()
     findSpellingsOfFunctions()
     if !findEventType() {
@@ -71,16 +79,38 @@ struct LayoutInference {
     findValues()
     findOutcomes()
     findPresence()
-    findMarkers()
+    findFlagOfConditionals()
     findKey()
+    findConditions()
     findTypesOfValues()
     combineAlternatives()
+  }
+
+  /// Tells `UnexplainedValues` which fields have a role.
+  private mutating func noteFields() {
+    layout.explained = used
+    layout.requestField = layout.hasRecords ? request : nil
+    let output = layout.hasRecords ? standard("output", "result").flatMap { layout.roles[$0] == nil ? $0 : nil } : nil
+    let ownValue = layout.hasRecords ? "output" : argument ?? "value"
+    layout.replyField = result ?? output ?? ownValue
+    layout.returnedField = returned ?? layout.replyField
+    layout.repliesHaveValues = !cells(sample.spelling(of: "\(layout.replyField).value"), in: reads).isEmpty
+    layout.functionNames = Set(cells(layout.functionField).map(\.text))
+
+    let times = sample.names.filter {
+      [.start, .end, .duration].contains(layout.roles[$0])
+        || (RecordLayout.calls + RecordLayout.returns).contains(RecordLayout.plain($0))
+    }
+    let names = [layout.typeField, layout.functionField, process, key, argument].compactMap(\.self)
+    layout.essentialFields = Set(names + times).intersection(sample.names)
   }
 
   /// A history that is misread in two ways has the same verdict if only one of them is corrected.
   private mutating func combineAlternatives() {
     var fields: Set<String> = []
-    let likelier = alternatives.filter { $0.isLikelier && $0.field.map { fields.insert($0).inserted } ?? true }.prefix(
+    let likelier = alternatives.filter {
+      $0.isLikelier && !$0.addsConditions && $0.field.map { fields.insert($0).inserted } ?? true
+    }.prefix(
       3)
     guard likelier.count > 1 else { return }
     let both = Alternative(
@@ -180,7 +210,7 @@ struct LayoutInference {
   private mutating func findFunction() {
     func share(of name: String) -> Double {
       let cells = cells(name)
-      let known = cells.count { meaning(ofFunction: String($0.text.trimmingPrefix(":"))) != nil }
+      let known = cells.count { given.meaning(ofFunction: String($0.text.trimmingPrefix(":"))) != nil }
       return Double(known) / Double(max(1, cells.count))
     }
     let standardNames = ["f", "op", "operation", "method", "kind", "type"]
@@ -191,7 +221,7 @@ struct LayoutInference {
     let byName = standards.first { RecordLayout.plain($0) != "type" }
     let preferred = byName.flatMap { RecordLayout.plain($0) == "f" || share(of: $0) > 0 ? $0 : nil }
     guard let name = named(given.fields[.f]) ?? preferred ?? byValues ?? byName else {
-      layout.candidates[.f] = sample.names.first { name in
+      layout.candidates[.f] = sample.names.filter { !FieldName($0).isKey }.first { name in
         words(in: name).map { (2...8).contains($0.count) && $0.allSatisfy { OutcomeWords.eventType($0, given) == nil } }
           ?? false
       }
@@ -209,17 +239,10 @@ struct LayoutInference {
     }
   }
 
-  /// Besides the reader's own names, this knows Redis's, and those of `--function` in any case.
-  private func meaning(ofFunction name: String) -> String? {
-    if let known = given.function(named: name) { return "\(known.name)" }
-    return given.functions.first { $0.key.lowercased() == name.lowercased() }?.value
-      ?? (given.workload == nil && !given.ignored.contains(name)
-        ? ["set": "write", "del": "delete"][name.lowercased()] : nil)
-  }
-
   private mutating func findSpellingsOfFunctions() {
     for name in Set(cells(layout.functionField).map { String($0.text.trimmingPrefix(":")) }).sorted() {
-      guard given.function(named: name) == nil, given.functions[name] == nil, let meaning = meaning(ofFunction: name)
+      guard given.function(named: name) == nil, given.functions[name] == nil,
+        let meaning = given.meaning(ofFunction: name)
       else { continue }
       given.functions[name] = meaning
       options.functions[name] = meaning

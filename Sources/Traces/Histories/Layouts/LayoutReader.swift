@@ -1,149 +1,175 @@
 import DistCheckLogs
 
-/// Reads the lines of a history under the layout that a sample of them suggests, and under each other plausible one. The
-/// other readings become the history's rivals.
+/// Reads a history under the layout that a sample of it suggests, and under each other plausible reading. The other
+/// readings become the history's rivals.
+///
+/// Every reading is defined by options, and is made by reading the file again with them. The reading that is compared
+/// is therefore the one that the user gets by pasting those options.
 struct LayoutReader {
-  private enum Input {
-    case line([UInt8], number: Int, isUnfinished: Bool, carriageReturns: Int)
-    case damage(line: Int, reason: String)
-    case nextFile
-  }
+  typealias Option = HistoryGap.Option
 
   private static var maxAlternatives: Int { 6 }
-  /// The lines are kept until the layout is known, so a larger file is judged by its beginning.
-  private static var maxHeadBytes: Int { 128 << 20 }
+  private static var maxMarks: Int { 6 }
+  /// How far after the first line with fields a log must have its first operation, unless the user names the fields.
+  private static var maxLogPreamble: Int { 10_000 }
 
-  private let file: String
-  private let options: ReadingOptions
-  private let isStopped: () -> Bool
-  /// Collects the sample. It is nil once the layout is known.
-  private var surveyor: HistoryReader?
-  private var head: [Input] = []
-  private var headBytes: Int = 0
-  private var reader: HistoryReader?
-  private var others: [(reader: HistoryReader, alternative: LayoutInference.Alternative)] = []
+  private let source: HistorySource
+  private var options: ReadingOptions
+  private var survey: Survey
 
-  init(file: String, options: ReadingOptions, isStopped: @escaping () -> Bool = { false }) {
-    self.file = file
+  init(_ source: HistorySource, _ options: ReadingOptions) {
+    self.source = source
     self.options = options
-    self.isStopped = isStopped
-    surveyor = HistoryReader(file: file, options: options)
-    surveyor?.events.sample = FieldSample(size: options.sampleSize)
+    source.isLog = options.pattern != nil && !source.isMapped
+    survey = Survey(source, options)
   }
 
-  var allowsPieces: Bool { reader?.allowsPieces ?? surveyor?.allowsPieces ?? true }
+  func history() throws(LogError) -> RecordedHistory {
+    do { return try historyWithRivals() } catch {
+      guard !source.isStopped() else { throw error }
+      guard let log = readerOfLog() else { throw refusal(error) }
+      do { return try log.historyWithRivals() } catch { throw log.refusal(error) }
+    }
+  }
 
-  /// The arguments are those of `HistoryReader.take`.
-  mutating func take(
-    _ line: UnsafeRawBufferPointer, _ number: Int, isUnfinished: Bool = false, carriageReturns: Int = 0
-  )
-    throws(LogError)
+  /// Returns nil unless the file has more of a history if it is read as a log.
+  private func readerOfLog() -> LayoutReader? {
+    guard !source.isLog, let first = survey.firstLogLine, !survey.namesFunction(options) else { return nil }
+    var reader = self
+    if options.fields[.f] == nil { reader.options.lastHopefulLine = first + Self.maxLogPreamble }
+    source.isLog = true
+    reader.survey = Survey(source, reader.options)
+
+    let hasOwnItems = !survey.sample.items.isEmpty && !survey.sample.isTable
+    source.isLog = reader.survey.namesFunction(options) || !hasOwnItems && !reader.survey.sample.items.isEmpty
+    return source.isLog ? reader : nil
+  }
+
+  private func refusal(_ error: LogError) -> LogError {
+    // The refusal of an option says what to pass instead of it, and not in addition.
+    guard !error.reason.hasPrefix("--") else { return error }
+    // A mapping helps with a home-made layout, but not with a mistake in a standard one, or in an option.
+    let isHomeMade = !survey.sample.isStandard || error.reason.contains("--field") || error.reason.contains("--pattern")
+    return TriedAdvice.refusal(error, offersMapping: isHomeMade && !source.isMapped) { advice in
+      do throws(LogError) { _ = try read(adding: advice) } catch { return error }
+      return nil
+    }
+  }
+
+  // MARK: Readings
+
+  /// - Parameter known: The inference without the added options, if they cannot change the layout.
+  private func read(adding added: [Option], to known: LayoutInference? = nil) throws(LogError)
+    -> (history: RecordedHistory, LayoutInference)
   {
-    guard surveyor != nil else {
-      return try forEachReader { reader throws(LogError) in
-        try reader.take(line, number, isUnfinished: isUnfinished, carriageReturns: carriageReturns)
-      }
+    if let refusal = survey.refusal { throw refusal }
+    var given = options
+    for option in added { given.apply(option) }
+    var inference =
+      if let known { known } else { try LayoutInference(survey.sample, file: source.name, options: given) }
+    inference.options.outcomes = given.outcomes
+    if source.isLog { inference.doubtNumbersInText() }
+
+    var reader = HistoryReader(file: source.name, options: inference.options)
+    try source.read(into: &reader)
+    var history = try reader.finish()
+    try given.requireUse(in: history, hasFields: !survey.sample.items.isEmpty, file: source.name)
+
+    let layout = inference.layout
+    if let key = layout.field(for: .key) { history.reading.keys = "field \(key)" }
+    if !layout.choices.isEmpty {
+      history.remarks.insert("How the fields were read: \(layout.choices.joined(separator: ", ")). See --field.", at: 0)
     }
-    head.append(.line(Array(line), number: number, isUnfinished: isUnfinished, carriageReturns: carriageReturns))
-    headBytes += line.count
-    // The reader proper reports what is wrong with the line.
-    let hasFailed = (try? surveyor?.take(line, number, carriageReturns: carriageReturns)) == nil
-    if hasFailed || hasSample { try begin() }
-  }
-
-  mutating func skipDamagedLine(_ line: Int, _ reason: String) throws(LogError) {
-    try pass(.damage(line: line, reason: reason))
-  }
-
-  /// Ends one of the files that together form the history.
-  mutating func endFile() throws(LogError) {
-    try? surveyor?.endFile()
-    try pass(.nextFile)
-  }
-
-  private mutating func pass(_ input: Input) throws(LogError) {
-    guard surveyor == nil else { return head.append(input) }
-    try forEachReader { reader throws(LogError) in
-      switch input {
-      case .damage(let line, let reason): reader.skipDamagedLine(line, reason, remains: [])
-      case .nextFile: try reader.endFile()
-      case .line(let bytes, let number, let isUnfinished, let returns):
-        try bytes.withUnsafeBufferPointer { line throws(LogError) in
-          try reader.take(UnsafeRawBufferPointer(line), number, isUnfinished: isUnfinished, carriageReturns: returns)
-        }
-      }
-    }
+    return (history, inference)
   }
 
   /// A reading under which the file is not a history is not what its writer meant.
-  private mutating func forEachReader(_ body: (inout HistoryReader) throws(LogError) -> Void) throws(LogError) {
-    try body(&reader!)
-    for index in others.indices.reversed() where (try? body(&others[index].reader)) == nil { others.remove(at: index) }
+  private func tryReading(_ added: [Option], to known: LayoutInference? = nil) -> RecordedHistory? {
+    source.isStopped() ? nil : try? read(adding: added, to: known).history
   }
 
-  // MARK: The layout
+  private func historyWithRivals() throws(LogError) -> RecordedHistory {
+    var (history, inference) = try read(adding: [])
+    for alternative in inference.alternatives.prefix(Self.maxAlternatives) {
+      guard var other = tryReading(alternative.other), other.typeName == history.typeName || alternative.addsConditions
+      else { continue }
+      // A violation may disappear only if both mistakes are corrected.
+      if !alternative.addsConditions { addRival(doubtingAll: other.marks, besides: alternative.other, to: &other) }
 
-  private var hasSample: Bool {
-    guard let surveyor, surveyor.hasFields else { return true }
-    if headBytes > Self.maxHeadBytes { return true }
-    // Testing the sample once is enough, because it has its first items by then.
-    return head.count == 2 * options.sampleSize
-      && surveyor.events.sample.map { !$0.items.isEmpty && $0.isStandard } == true
-  }
-
-  private mutating func begin() throws(LogError) {
-    guard let surveyor = surveyor.take() else { return }
-    var sample = (surveyor.hasFields ? surveyor.events.sample : nil) ?? FieldSample(size: 0)
-    if surveyor.hasFields, sample.items.isEmpty {
-      let lines = head.compactMap { if case .line(let bytes, _, _, _) = $0 { bytes } else { nil } }
-      sample = FieldSample(table: lines, size: options.sampleSize) ?? sample
-    }
-
-    func makeReader(_ inference: LayoutInference) -> HistoryReader {
-      var reader = HistoryReader(file: file, options: inference.options)
-      reader.events.isStopped = isStopped
-      return reader
-    }
-    let inference = try LayoutInference(sample, file: file, options: options)
-    reader = makeReader(inference)
-    // The operations of a user-defined type are decoded only once, so there is no second reading to check.
-    for alternative in inference.alternatives.prefix(options.workload == .object ? 0 : Self.maxAlternatives) {
-      var changed = options
-      for option in alternative.other { changed.apply(option) }
-      if let other = try? LayoutInference(sample, file: file, options: changed) {
-        others.append((makeReader(other), alternative))
-      }
-    }
-
-    defer { head = [] }
-    for input in head { try pass(input) }
-  }
-
-  mutating func finish() throws(LogError) -> RecordedHistory {
-    try begin()
-    guard let layout = reader?.events.builder.options.layout, var history = try reader?.finish() else {
-      preconditionFailure("there is a reader once the layout is known")
-    }
-    Self.describe(layout, in: &history)
-
-    for index in others.indices {
-      guard let other = try? others[index].reader.finish(), other.typeName == history.typeName else { continue }
-      let alternative = others[index].alternative
       let readings =
         alternative.isLikelier ? [alternative.other, alternative.own] : [alternative.own, alternative.other]
-      let choices = readings.map { $0.map(\.description).joined(separator: " ") }.joined(separator: ", or ")
-      var rival = RecordedHistory.Rival(
-        history: other, question: "the verdict depends on \(alternative.doubt); pass \(choices)", isEssential: false,
-        role: .otherReading)
-      rival.readings = readings
-      history.rivals.append(rival)
+      let choices = readings.map(Self.text).joined(separator: ", or ")
+      history.addRival(
+        other, "the verdict depends on \(alternative.doubt); pass \(choices)", readings,
+        refutes: alternative.addsConditions ? .holding : nil)
+    }
+
+    for mark in history.marks.prefix(Self.maxMarks) { addRivals(for: mark, inference, to: &history) }
+    if Set(history.marks.map(\.field)).count > 1 { addRival(doubtingAll: history.marks, besides: [], to: &history) }
+    if history.marks.count > Self.maxMarks {
+      let fields = history.marks.dropFirst(Self.maxMarks)
+      history.gaps.append(
+        HistoryGap(
+          "too many fields set operations apart to try what each means; pass --ignore for those that mean nothing",
+          acceptedBy: fields.flatMap(\.dismissal)))
     }
     return history
   }
 
-  private static func describe(_ layout: FieldLayout, in history: inout RecordedHistory) {
-    if let key = layout.field(for: .key) { history.reading.keys = "field \(key)" }
-    guard !layout.choices.isEmpty else { return }
-    history.remarks.insert("How the fields were read: \(layout.choices.joined(separator: ", ")). See --field.", at: 0)
+  private static func text(_ options: [Option]) -> String { options.map(\.description).joined(separator: " ") }
+
+  // MARK: Marks
+
+  private func addRivals(for mark: Mark, _ inference: LayoutInference, to history: inout RecordedHistory) {
+    let others = ([.info] + mark.otherMeanings).compactMap { meaning in
+      tryReading(mark.options(for: meaning), to: meaning == .ifAbsent ? nil : inference).map {
+        (meaning: meaning, history: $0)
+      }
+    }
+    let readings = others.map { mark.options(for: $0.meaning) } + [mark.dismissal]
+    let choices = others.map { "\(Self.text(mark.options(for: $0.meaning))) if \(Self.phrase(for: $0.meaning))" }
+    let question =
+      "the verdict depends on what \(mark.description) says about an operation; pass "
+      + (choices + ["\(Self.text(mark.dismissal)) if it says nothing"]).joined(separator: ", or ")
+
+    // An unknown outcome allows more than any other meaning, so only that can explain a violation.
+    for (meaning, other) in others {
+      history.addRival(other, question, readings, refutes: meaning == .info ? .violation : .holding)
+    }
+    if others.first?.meaning != .info { history.gaps.append(HistoryGap(question, acceptedBy: mark.dismissal)) }
+  }
+
+  private static func phrase(for meaning: OutcomeRule.Meaning) -> String {
+    switch meaning {
+    case .ok: "it has succeeded"
+    case .info: "its outcome is unknown"
+    case .fail: "it had no effect"
+    case .absent: "it found nothing"
+    case .mismatch: "its condition was false"
+    case .ifAbsent: "it requires an absent key"
+    }
+  }
+
+  /// Adds the reading in which all fields mark unknown outcomes at once.
+  private func addRival(doubtingAll all: [Mark], besides added: [Option], to history: inout RecordedHistory) {
+    var fields: Set<String> = []
+    let marks = all.filter { fields.insert($0.field).inserted }
+    let readings = [marks.flatMap { $0.options(for: .info) }, marks.flatMap(\.dismissal)]
+    guard !marks.isEmpty, let other = tryReading(added + readings[0]) else { return }
+    let question =
+      "the verdict depends on whether \(enumerated(marks.map(\.description))) mean that the outcome is unknown; pass "
+      + readings.map(Self.text).joined(separator: ", or ")
+    history.addRival(other, question, readings, refutes: .violation)
+  }
+}
+
+extension RecordedHistory {
+  fileprivate mutating func addRival(
+    _ other: RecordedHistory, _ question: String, _ readings: [[HistoryGap.Option]], refutes: Rival.Refutation?
+  ) {
+    var rival = Rival(history: other, question: question, isEssential: false, role: .otherReading)
+    rival.readings = readings
+    rival.refutes = refutes
+    rivals.append(rival)
   }
 }

@@ -39,11 +39,16 @@ enum OutcomeWords {
   static func status(_ word: String, _ options: ReadingOptions) -> Status? {
     if options.successes.contains(word) { return .outcome(.ok) }
     if options.refusals.contains(word) { return .refusal }
+    if let outcome = options.outcome(declaredFor: word) { return .outcome(outcome) }
     let plain = plain(word)
     // A recorded outcome takes precedence over a rule for the text of errors.
     let isOutcome =
-      successes.contains(plain) && !options.errors.contains { $0.text == word } || ["fail", "info"].contains(plain)
-    if !isOutcome, !word.hasPrefix("20"), ErrorMeaning(declaredFor: word, options) != nil { return .error(word) }
+      successes.contains(plain) || ["fail", "info"].contains(plain)
+    if !isOutcome || options.errors.contains(where: { $0.text == word }), !word.hasPrefix("20"),
+      ErrorMeaning(declaredFor: word, options) != nil
+    {
+      return .error(word)
+    }
 
     if successes.contains(plain) { return .outcome(.ok) }
     if plain == "fail" || doubtfulFailures.contains(plain) { return .outcome(.failed) }

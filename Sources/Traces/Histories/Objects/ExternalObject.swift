@@ -26,35 +26,36 @@ public protocol ExternalObject: AnyObject, Sendable {
 extension RecordedHistory {
   /// Decodes the operations with a user-defined data type. Identical calls with identical results share one id.
   public mutating func use(_ object: any ExternalObject) throws(LogError) {
+    var known: [WrittenCall: DecodedCall] = [:]
+    try use(object, &known)
+  }
+
+  private typealias DecodedCall = (number: Int32, key: String, isReadOnly: Bool)
+
+  /// Another reading of the file may have other outcomes, so each rival is decoded by itself.
+  private mutating func use(_ object: any ExternalObject, _ known: inout [WrittenCall: DecodedCall]) throws(LogError) {
     guard workload == .object, case .operations(var operations) = content else { return }
-    var known: [WrittenCall: (number: Int32, key: Int32, isReadOnly: Bool)] = [:]
     keys = Names()
     for (index, call) in calls.enumerated() {
       operations[index].key = 0
       guard operations[index].span.outcome != .failed else { continue }
       if known[call] == nil {
         let (key, isReadOnly) = try object.add(call.json, line: Int(operations[index].span.line))
-        known[call] = (Int32(known.count), keys.number(of: key), isReadOnly)
+        known[call] = (Int32(known.count), key, isReadOnly)
       }
       let (number, key, isReadOnly) = known[call]!
       // Store the operation's id as both argument and result, because the searches look at the result of a read and at
       // the argument of a write.
       operations[index] = Operation(
-        span: operations[index].span, key: key, call: isReadOnly ? .read : .write(number), result: number)
+        span: operations[index].span, key: keys.number(of: key), call: isReadOnly ? .read : .write(number),
+        result: number)
     }
     if keys.count == 0 { _ = keys.number(of: "") }
     reading.keys = keys.count > 1 ? "\(object.name).key" : nil
     reading.initial = "\(object.name)()"
-    adopt(operations, of: object, keys)
-  }
-
-  private mutating func adopt(_ decoded: [Operation], of object: any ExternalObject, _ keys: Names) {
-    guard case .operations(let own) = content else { return }
-    content = .operations(
-      zip(decoded, own).map { Operation(span: $1.span, key: $0.key, call: $0.call, result: $0.result) })
+    content = .operations(operations)
     self.object = object
-    self.keys = keys
-    for index in rivals.indices { rivals[index].history.adopt(decoded, of: object, keys) }
+    for index in rivals.indices { try rivals[index].history.use(object, &known) }
   }
 }
 

@@ -96,6 +96,9 @@ struct Answers {
       unrecognisedReplies[function] ?? "\(event.shown(reply).prefix(60)) in line \(event.line)"
   }
 
+  /// The operations whose reply says that they have changed nothing.
+  var refusedOperations: Set<Int> { Set(replies.values.joined().filter { $0.reply == .truth(false) }.map(\.index)) }
+
   mutating func add(_ reply: Reply, to function: Function, at index: Int) {
     replies[function, default: []].append((index, reply))
   }

@@ -77,11 +77,12 @@ struct EventBuffer {
     }
   }
 
-  func withText<Result, Failure>(line: Int = 0, _ body: (EventText) throws(Failure) -> Result) throws(Failure) -> Result
-  {
+  func withText<Result, Failure>(
+    line: Int = 0, item: UnexplainedValues.Item = UnexplainedValues.none, _ body: (EventText) throws(Failure) -> Result
+  ) throws(Failure) -> Result {
     try tokens.withUnsafeBufferPointer { tokens throws(Failure) in
       try bytes.withUnsafeBufferPointer { bytes throws(Failure) in
-        try body(EventText(bytes: UnsafeRawBufferPointer(bytes), tokens: tokens, line: line))
+        try body(EventText(bytes: UnsafeRawBufferPointer(bytes), tokens: tokens, line: line, item: item))
       }
     }
   }

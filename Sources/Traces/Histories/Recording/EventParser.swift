@@ -132,9 +132,13 @@ struct EventParser {
       sample?.add(event)
       return noteFirst(event)
     }
-    guard try translator.translate(event) else { return try add(event, original: event) }
+    var event = event
+    if builder.service != .etcd { event.item = builder.traits.values.add(event) }
+    guard try translator.translate(event, builder.traits) else { return try add(event, original: event) }
     let translation = translator.buffer
-    try translation.withText(line: event.line) { translated throws(LogError) in try add(translated, original: event) }
+    try translation.withText(line: event.line, item: event.item) { translated throws(LogError) in
+      try add(translated, original: event)
+    }
   }
 
   private mutating func add(elementsOf list: EventText.Value, in document: EventText) throws(LogError) {
@@ -155,7 +159,7 @@ struct EventParser {
     if isFirst { records = OperationRecords(first: event, &builder) }
     let file = joined == nil ? nil : fileEnds.count { $0 < event.line }
     if let isRecord = try records?.take(event, file: file, builder) {
-      guard isRecord else { return skipForeignLine(event.line) }
+      guard isRecord else { return skip(original) }
       noteFirst(original)
       builder.latestOperationLine = event.line
       return builder.countCollectedItem()
@@ -165,13 +169,21 @@ struct EventParser {
     if let fields, isForeign(event, fields) {
       if !isFirst, shape.hasSameFields(as: original) { throw builder.error(builder.noType, event.line) }
       builder.skipped.refusal = builder.skipped.refusal ?? builder.error(builder.noType, event.line)
-      return skipForeignLine(event.line)
+      return skip(original)
     }
     noteFirst(original)
 
     guard let file, let fields else { return try add(event, fields) }
     try joined?.add(event, fields, ofFile: file, builder)
     builder.countCollectedItem()
+  }
+
+  /// Skips an object that is no operation. If it has most of an operation's fields, something has gone missing.
+  private mutating func skip(_ item: EventText) {
+    let essential = builder.options.layout.essentialFields
+    let present = item.members(0).count { item.kind($1) != .null && essential.contains(item.shown($0)) }
+    guard present > 2, 2 * present > essential.count else { return skipForeignLine(item.line) }
+    skipDamagedLine(item.line, "it has the fields of an operation, but does not say which operation")
   }
 
   /// Adds an event that the reader has made itself.
@@ -183,7 +195,7 @@ struct EventParser {
         builder = keyed.take() ?? builder
         builder.arePairs = builder.options.keys != ReadingOptions.Keys.none && (builder.arePairs ?? true)
       }
-      return try nested.withText(line: event.line) { event throws(LogError) in try addEvent(event) }
+      return try nested.withText(line: event.line, item: event.item) { event throws(LogError) in try addEvent(event) }
     }
 
     if builder.arePairs == nil, let fields, fields.key == nil, event.isKeyedTransaction(fields.value) {

@@ -84,7 +84,7 @@ extension EventText {
     (Numeral(text(value)) ?? Numeral(clojure: string(value)))?.description
   }
 
-  fileprivate func isOwnCanonicalText(_ value: Value) -> Bool {
+  func isOwnCanonicalText(_ value: Value) -> Bool {
     switch kind(value) {
     case .string, .boolean: true
     case .integer: Numeral.isCanonical(integer: text(value))

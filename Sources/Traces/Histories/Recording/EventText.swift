@@ -5,6 +5,8 @@ struct EventText {
   let bytes: UnsafeRawBufferPointer
   let tokens: UnsafeBufferPointer<JSONText.Token>
   let line: Int
+  /// The unexplained values of the record or event that this was made from.
+  var item: UnexplainedValues.Item = UnexplainedValues.none
 
   /// A value in the event, identified by the index of its token.
   typealias Value = Int

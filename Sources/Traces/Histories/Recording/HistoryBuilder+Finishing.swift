@@ -7,6 +7,7 @@ extension HistoryBuilder {
     let withAnswers = try rivalWithUnknownErrorsAsAnswers()
     let type = try workload == nil ? inferredType() : .register
     if workload == nil { unused.forgetConditions(withVersions: type == .versioned) }
+    let marks = marks(for: type)
     // Go writes "" for a missing value.
     let hasNames = names.count > 1 || names.count == 1 && (type != .kv || !names[0].isEmpty)
     let lacksValues = workload == nil && type != .mutex && type != .bank && transactions.isEmpty && !hasNames
@@ -37,6 +38,7 @@ extension HistoryBuilder {
     history.remarks = allRemarks
     history.workload = workload
     history.calls = calls
+    history.marks = marks
     history.kafkaSteps = kafka.steps
     history.hasRealTime = hasEvents
     history.hasBeginnings = firstCompletion == nil
@@ -91,7 +93,8 @@ extension HistoryBuilder {
   }
 
   private var allRemarks: [String] {
-    var all = remarks + unused.remarks + [clock.remark, mixedTypes.remark, skipped.remark].compactMap { $0 }
+    var all =
+      remarks + traits.remarks + unused.remarks + [clock.remark, mixedTypes.remark, skipped.remark].compactMap { $0 }
     if let text = keys.respelled ?? names.respelled ?? processes.respelled {
       all.append("Composed and decomposed accents are treated as equal, as in \(text.prefix(40)).")
     }

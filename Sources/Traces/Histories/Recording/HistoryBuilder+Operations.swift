@@ -178,7 +178,8 @@ extension HistoryBuilder {
         break
       default:
         throw error(
-          "this \(function.name) has type ok but returned false; if it had no effect, record it with type fail",
+          "this \(function.name) has type ok but returned false; if it had no effect, record it with type fail, "
+            + "or pass \(OutcomeRule(.fail, function: "\(function.name)", field: options.layout.replyField, pattern: "false").option)",
           event.line)
       }
     } else if call == .write(Names.none), event.kind(reply) != .null,

@@ -28,6 +28,7 @@ struct HistoryBuilder {
   var kafka: KafkaReader = KafkaReader()
   var answers: Answers = Answers()
   var conditions: Conditions = Conditions()
+  var traits: OperationTraits
   var gaps: [HistoryGap] = []
   var errorMeanings: [String: ErrorMeaning?] = [:]
   /// The operations that failed with an unrecognised error, each with the result that the error might represent.
@@ -96,6 +97,7 @@ struct HistoryBuilder {
     self.file = file
     self.options = options
     workload = options.workload
+    traits = OperationTraits(options)
     renamedFields = options.fields.map { ($0, $1 == ReadingOptions.absent ? "\0" : $1) }
     types = options.type.map { [$0] } ?? Set(ObjectType.allCases)
     arePairs = options.keys.map { $0 == .pairs } ?? (workload == nil ? nil : false)
@@ -136,13 +138,16 @@ struct HistoryBuilder {
       return try begin(event, fields)
     }
 
-    guard let outcome = RecordedHistory.Outcome(eventType: kind) else {
+    guard var outcome = RecordedHistory.Outcome(eventType: kind) else {
       let word = event.string(type)
       throw error(
         "the type \"\(word)\" is not one of invoke, ok, fail and info; if it ends an operation, pass "
           + "\(HistoryGap.Option("--error", "\(word)=ok")), or fail or info instead of ok", event.line)
     }
 
+    if outcome != .ok, !options.errors.isEmpty, !options.layout.hasRecords {
+      outcome = options.outcome(declaredFor: event.string(type)) ?? outcome
+    }
     if eventIndex == 0, skipped.firstDamage == nil {
       firstCompletion = notRunning(fields.process.map(event.shown) ?? "0", event.line)
     }
@@ -192,6 +197,7 @@ struct HistoryBuilder {
     let function = try function(event, fields)
     span.isFinal = fields.isFinal || function == .finalRead
     running[Int(process)] = .busy(index: operations.count + transactions.count, function)
+    traits.begin(function, name: workload == .object ? fields.f.map(event.shown) : nil, item: event.item)
 
     if workload != nil {
       try beginCall(function, span, event, fields)
@@ -265,11 +271,11 @@ struct HistoryBuilder {
   ) throws(LogError) {
     try takeCondition(function, index, event, fields)
     let role = role(of: index, function)
-    if outcome == .ok, workload == nil {
+    let declared = try declaredMeaning(of: index, function, event, fields)
+    if outcome == .ok, declared == nil, workload == nil {
       unusedResults.noteCompletion(event, fields, of: role, line: line(of: index))
     }
-    let answer = answer(in: event, fields, outcome, to: role, index)
-    let outcome = answer == nil ? outcome : .ok
+    let (outcome, answer) = settle(outcome, declared, in: event, fields, to: role, index)
     running[Int(process)] = outcome == .unknown ? .gone(index: index) : .idle
 
     let end = try tick(event, fields)
@@ -282,7 +288,7 @@ struct HistoryBuilder {
     if outcome == .ok { try requireSame(function, index, event, fields) }
 
     if let answer {
-      takeError(event.json(fields.error!), answer, role, index)
+      takeError(fields.error.map(event.json) ?? "\"\(answer.rawValue)\"", answer, role, index)
     } else if workload != nil {
       try endCall(function, index, event, fields)
     } else if function == .txn {

@@ -1,4 +1,5 @@
 import DistCheckLogs
+import DistCheckSystem
 
 /// Parses the lines of a history. The first event, or the header of a table, decides the format.
 struct HistoryReader {
@@ -20,6 +21,17 @@ struct HistoryReader {
   /// Whether the next line that is not empty begins another file of a table.
   private var isAtHeader: Bool = false
 
+  /// If it is set, the lines are collected here as long as they may be a table, whose columns have unknown names.
+  var tableLines: [[UInt8]]?
+  private(set) var byteCount: Int = 0
+  /// The first line before any event that may be a record in a log.
+  private(set) var firstLogLine: Int?
+
+  /// After this much text without an event, only the lines that plainly begin one are examined.
+  private static let shortPreamble: Int = 1 << 17
+  /// A file without any event in this many bytes is no history.
+  static let maxPreamble: Int = 16 << 20
+
   init(file: String, options: ReadingOptions) {
     events = EventParser(builder: HistoryBuilder(file: file, options: options))
     splitter = ItemSplitter(file: file)
@@ -29,6 +41,43 @@ struct HistoryReader {
   var allowsPieces: Bool { format == .unknown || format == .events }
   /// Whether the file may be in a format that has named fields.
   var hasFields: Bool { allowsPieces || format == .csv }
+
+  var isFormatUnknown: Bool { format == .unknown && !splitter.isInItem }
+
+  /// Whether an operation has been read, or a sample has one whose function is known.
+  var hasOperations: Bool { events.sample.map(\.hasKnownFunction) ?? !events.isFirst }
+
+  /// Takes a record that was found in a log.
+  mutating func take(record: EventText) throws(LogError) {
+    format = .events
+    lastLine = record.line
+    byteCount += record.bytes.count
+    try events.add(record)
+  }
+
+  /// Takes a record in JSON that the user's mapping has made.
+  mutating func take(record json: [UInt8], _ number: Int) throws(LogError) {
+    format = .events
+    lastLine = number
+    try events.take(json[...], number, isJSON: true)
+  }
+
+  /// Skips a line of a log that has no fields. If it does not match the pattern, it may still be an operation, such as
+  /// one that has failed.
+  mutating func skipLineOfLog(_ line: [UInt8], _ number: Int) {
+    let options = events.builder.options
+    var namesFunction: Bool {
+      let words = line.withUnsafeBytes(decoded).split { !$0.isLetter && !$0.isNumber && $0 != "_" }
+      return words.contains { options.layout.functionNames.contains(String($0)) }
+    }
+    if line.withUnsafeBytes(events.shape.resembles) {
+      skipDamagedLine(number, Self.brokenOperation, remains: line)
+    } else if options.pattern != nil, namesFunction {
+      skipDamagedLine(number, "it names an operation, but does not match --pattern", remains: line)
+    } else {
+      events.skipForeignLine(number)
+    }
+  }
 
   /// Ends one of the files that together form the history.
   mutating func endFile() throws(LogError) {
@@ -54,6 +103,8 @@ struct HistoryReader {
     throws(LogError)
   {
     lastLine = number
+    byteCount += line.count
+    if tableLines != nil { collect(line) }
     if isAtHeader, !line.isEmpty {
       isAtHeader = false
       guard CSV(header: Array(line), allowsOneColumn: false)?.names != table?.header.names else { return }
@@ -72,6 +123,15 @@ struct HistoryReader {
     case .plume: try plume.take(line, number, &events.builder)
     case .csv: table?.take(line, number, carriageReturns: carriageReturns, isUnfinished: cuts.isLineUnfinished)
     }
+  }
+
+  private mutating func collect(_ line: UnsafeRawBufferPointer) {
+    tableLines?.append(Array(line))
+    guard let lines = tableLines, lines.count == FieldSample.linesWithHeader, FieldSample.header(in: lines) == nil
+    else {
+      return
+    }
+    tableLines = nil
   }
 
   mutating func skipDamagedLine(_ line: Int, _ reason: String, remains: [UInt8]) {
@@ -123,6 +183,12 @@ struct HistoryReader {
     cuts.ending = (String(decoding: line[start...], as: UTF8.self), number, false)
   }
 
+  /// Notes the last line of a log, which has no line ending.
+  mutating func noteEnding(of line: [UInt8], _ number: Int) {
+    let start = line.lastIndex { $0 <= 0x20 || $0 == UInt8(ascii: "=") }.map { $0 + 1 } ?? 0
+    cuts.ending = (String(decoding: line[start...], as: UTF8.self), number, false)
+  }
+
   mutating func finish() throws(LogError) -> RecordedHistory {
     if let (bytes, number) = unfinished.take() {
       // Parse the line with a copy of the reader, because an error can leave the reader in an inconsistent state.
@@ -144,9 +210,6 @@ struct HistoryReader {
     case .plume: try plume.finish(&events.builder)
     case .csv: return try readTable()
     case .jepsenLog, .jepsenTable: break
-    }
-    if events.builder.options.cells != nil, format != .events {
-      events.builder.remarks.append("--cells does not apply to this format.")
     }
     return try history()
   }
@@ -174,12 +237,6 @@ struct HistoryReader {
     }
 
     let advice = "pass --cells text to compare the cells as they are written, or --cells typed to compare their values"
-    // The operations of a user-defined type are decoded only once, so there is no second reading to check.
-    guard table.options.workload != .object else {
-      history.gaps.note("the verdict may depend on whether \(ambiguity); \(advice)")
-      return history
-    }
-
     for reading in readings {
       // A reading under which the file is not a history of this type is not what its writer meant.
       guard let other = try? read(reading), other.typeName == history.typeName else { continue }
@@ -193,6 +250,9 @@ struct HistoryReader {
     if events.isFirst, events.builder.position == 0 {
       if let refusal = events.builder.skipped.refusal { throw refusal }
       if format == .unknown, !splitter.hasList, let unknownFormat { throw unknownFormat }
+      if format == .unknown, events.builder.options.pattern != nil, events.builder.skipped.remark != nil {
+        throw LogError("--pattern: no line with an operation matches", file: events.builder.file)
+      }
     }
 
     let isInTimeOrder = events.builder.collectedCount == nil && events.builder.firstCompletion == nil
@@ -208,6 +268,16 @@ struct HistoryReader {
   /// Tries to detect the file format from a line before the first event. A line that matches no line-based format goes
   /// to the JSON and EDN splitter.
   private mutating func detectFormat(_ line: UnsafeRawBufferPointer, _ number: Int) throws(LogError) {
+    if firstLogLine == nil, line.has("{") || line.has("="), Self.mayBeLogRecord(line) { firstLogLine = number }
+    if byteCount > Self.shortPreamble, !splitter.isInItem, !plainlyBeginsEvent(line) {
+      if byteCount > Self.maxPreamble, events.sample == nil,
+        let refusal = events.builder.skipped.refusal ?? unknownFormat
+      {
+        throw refusal
+      }
+      return events.skipForeignLine(number)
+    }
+
     let text = line.drop { $0 <= 0x20 || $0 == UInt8(ascii: ",") }
     // A leading semicolon starts either an EDN comment, or a semicolon-separated header whose first column has no name.
     let isComment = text.first == UInt8(ascii: ";") && text.first { $0 != UInt8(ascii: ";") } ?? 0 <= 0x20
@@ -232,11 +302,39 @@ struct HistoryReader {
       let reason =
         CSV(header: Array(line.prefix(4096)), allowsOneColumn: false) != nil && !isBracketed
         ? "the table has no column called type; \(events.builder.options.advice(on: .type))"
-        : "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT"
+        : "unknown history format; expected JSON, EDN, CSV, logfmt, or the text format of Jepsen, Plume or AWDIT; "
+          + "for other text, name the fields with --pattern REGEX"
       unknownFormat = events.builder.error(reason, number)
     }
     try splitter.take(line, number, &events)
     if !events.isFirst { format = .events }
+  }
+
+  private static func mayBeLogRecord(_ line: UnsafeRawBufferPointer) -> Bool {
+    var signs = 0
+    for index in line.indices.dropLast().prefix(4096) {
+      if line[index] == UInt8(ascii: "{"),
+        line[index + 1] == UInt8(ascii: "\"") || line[index + 1] == UInt8(ascii: "\\")
+      {
+        return true
+      }
+      if line[index] == UInt8(ascii: "=") { signs += 1 }
+    }
+    return signs > 2
+  }
+
+  /// A cheap test, so that a large file in an unknown format is refused quickly.
+  private func plainlyBeginsEvent(_ text: UnsafeRawBufferPointer) -> Bool {
+    // Every event has a brace, or the word `:invoke`. A short line may open a list.
+    guard text.count < 8 || text.has("{") || text.has(":") && text.has("k") else { return false }
+    let first = text.first { $0 > 0x20 && !"[(,".utf8.contains($0) }
+    guard let first, first != UInt8(ascii: "{"), first != UInt8(ascii: "#") else { return true }
+    // A damaged event is noted, unless there has been one already.
+    let looksForDamage = events.builder.skipped.firstDamage == nil
+    return text.indices.dropLast().contains { index in
+      text[index] == UInt8(ascii: ":") && text[index...].starts(with: ":invoke".utf8)
+        || looksForDamage && text[index] == UInt8(ascii: "{") && "\":".utf8.contains(text[index + 1])
+    }
   }
 
   /// Returns nil unless the line is in a line-based format, such as Jepsen's text log.
@@ -257,5 +355,12 @@ struct HistoryReader {
     table = CSVTable(header: line, events.builder.options)
     if table != nil { return .csv }
     return JepsenLog.isLine(line) ? .jepsenLog : nil
+  }
+}
+
+extension UnsafeRawBufferPointer {
+  /// Whether the bytes contain an ASCII character. This is fast even without the optimiser.
+  fileprivate func has(_ character: Unicode.Scalar) -> Bool {
+    count > 0 && memchr(baseAddress!, Int32(character.value), count) != nil
   }
 }

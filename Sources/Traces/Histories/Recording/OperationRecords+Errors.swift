@@ -16,7 +16,9 @@ extension OperationRecords {
     if statedOutcome == .unknown, ErrorMeaning(declaredFor: error, options) == nil { return .outcome(.unknown) }
 
     let meaning = ErrorMeaning(of: error, options)
-    let noAnswer = ErrorRole.outcome(meaning == .fail ? .failed : .unknown)
+    // An answer from the store that the function has no result for, such as a failed condition of a write, is a refusal.
+    let isRefused = meaning == .fail || meaning?.isAnswer == true && builder.service != .etcd
+    let noAnswer = ErrorRole.outcome(isRefused ? .failed : .unknown)
     if builder.service == .etcd { return EtcdStore.isAnswer(error: error) ? .answer : noAnswer }
 
     let isObject = builder.workload == .object

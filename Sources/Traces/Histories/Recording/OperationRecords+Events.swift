@@ -31,11 +31,15 @@ extension OperationRecords {
       let strict = try read(overlapping ?? clientOrder, parser, heedsAllFlags: true)
       history.rivals.append(.init(history: strict, question: question, isEssential: true))
     }
-    if let strict = try withRefusals?.read(parser) {
+    if let (records, functions) = withRefusals {
+      let options = functions.map { HistoryGap.Option("--ignore-reply", "\($0.name)") }.sorted { $0.value < $1.value }
       let question =
         "the model holds only if ok=false does not report a result, such as a missing key; "
-        + "give such records an error or a status, or pass --ignore-reply FUNCTION"
-      history.rivals.append(.init(history: strict, question: question, isEssential: false, role: .moreAnswers))
+        + "give such records an error or a status, or pass \(options.map(\.description).joined(separator: " "))"
+      history.rivals.append(
+        .init(
+          history: try records.read(parser), question: question, isEssential: false, role: .moreAnswers,
+          options: options))
     }
     if let strict = try withUnknownErrors?.read(parser) {
       let texts = values.withText { text in records.compactMap(\.unknownError).map { text.string(Int($0)) } }
@@ -60,9 +64,10 @@ extension OperationRecords {
 
   /// A copy of the records in which `ok` means "the key was found" or "the update changed something". Nil if that
   /// interpretation is impossible.
-  private var withRefusals: OperationRecords? {
+  private var withRefusals: (records: OperationRecords, functions: Set<Function>)? {
+    func role(of record: Record) -> Function? { record.isConditional ? .cas : self.functions[Int(record.name)] }
     func functions(withFlag flag: Bool) -> Set<Function> {
-      Set(records.lazy.filter { $0.doubtfulFlag == flag }.compactMap { self.functions[Int($0.name)] })
+      Set(records.filter { $0.doubtfulFlag == flag }.compactMap(role))
     }
     let refusing = functions(withFlag: false).intersection(
       functions(withFlag: true).union(Function.allCases.filter(\.isConditional)))
@@ -70,7 +75,7 @@ extension OperationRecords {
 
     var copy = self
     for (index, record) in records.enumerated() {
-      guard let flag = record.doubtfulFlag, let function = self.functions[Int(record.name)],
+      guard let flag = record.doubtfulFlag, let function = role(of: record),
         refusing.contains(function),
         !flag || !function.returnsValue
       else { continue }
@@ -79,7 +84,7 @@ extension OperationRecords {
       copy.records[index].result = result
       copy.records[index].others = nil
     }
-    return copy
+    return (copy, refusing)
   }
 
   /// The ids of the functions for which `ok` is always false.
@@ -150,7 +155,9 @@ extension OperationRecords {
         if number & 1023 == 1023, parser.isStopped() { throw parser.builder.error("reading was stopped", record.line) }
         func add(_ outcome: Outcome?) throws(LogError) {
           write(record, outcome, process: processes[Int(moment.index)], values, to: &event)
-          try event.withText(line: record.line) { event throws(LogError) in try parser.addEvent(event) }
+          try event.withText(line: record.line, item: record.item) { event throws(LogError) in
+            try parser.addEvent(event)
+          }
         }
 
         if !moment.isEnd { try add(nil) }
@@ -219,8 +226,8 @@ extension OperationRecords {
     add("value", outcome == nil ? record.argument : record.result)
 
     if outcome != nil { add("error", record.error) }
-    if outcome != nil, let others = record.others {
-      for (name, value) in values.members(Int(others)) {
+    for case let map? in [record.conditions, outcome == nil ? nil : record.others] {
+      for (name, value) in values.members(Int(map)) {
         event.append(name, of: values)
         event.append(value, of: values)
       }

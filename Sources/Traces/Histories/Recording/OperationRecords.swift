@@ -16,6 +16,7 @@ struct OperationRecords {
     /// The time of the return, or `Int128.max` if there is none.
     var end: Int128
     var line: Int
+    var item: UnexplainedValues.Item
     var client: Int32?
     /// The id of the operation's name in `functionNames`.
     var name: Int32
@@ -33,6 +34,10 @@ struct OperationRecords {
     var argument: Stored?
     var result: Stored?
     var error: Stored?
+    /// A map with the record's condition and version, under the names that events have for them.
+    var conditions: Stored?
+    /// Whether the record is an update with a condition, whatever its function is called.
+    var isConditional: Bool = false
     /// A map with the record's unused fields. Completions include them, in case they hold results.
     var others: Stored?
   }
@@ -79,7 +84,11 @@ struct OperationRecords {
   /// Returns nil unless the file's first event is a record of a whole operation.
   init?(first event: EventText, _ builder: inout HistoryBuilder) {
     let type = EventFields(event, renamed: builder.renamedFields).type.map { event.string($0).lowercased() }
-    guard RecordLayout.hasTimes(event), type != "invoke" else { return nil }
+    // The first record may lack a time. It is then refused like any later one.
+    let namesFunction = event.members(0).contains { event.shown($0.name) == builder.options.layout.functionField }
+    guard RecordLayout.hasTimes(event) || builder.options.layout.hasRecords && namesFunction, type != "invoke" else {
+      return nil
+    }
     layout = RecordLayout(builder.options, statusIsType: type.flatMap { Self.outcomes[$0] } != nil)
     clientField = layout.name(of: .process, in: event)
 
@@ -115,19 +124,24 @@ struct OperationRecords {
     if fields.reply.map(event.kind) == .object { hasZeroValues = true }
 
     var record = Record(
-      call: call, end: end, line: event.line, client: fields.record[.process].map { clients.number(of: $0, in: event) },
+      call: call, end: end, line: event.line, item: event.item,
+      client: fields.record[.process].map { clients.number(of: $0, in: event) },
       name: fields.name, outcome: status.outcome, isUnconfirmed: status.isUnconfirmed, doubtfulFlag: status.doubtfulFlag
     )
     if record.client == nil, let file, builder.options.fields[.process] == nil {
       record.client = clients.number(of: "\(file)")
     }
     storeValues(of: fields, status, result: result, in: &record)
+    if !fields.isWhole { storeConditions(of: fields, in: &record) }
     records.append(record)
     return true
   }
 
   private mutating func readName(_ fields: inout RecordFields, _ builder: borrowing HistoryBuilder) throws(LogError) {
     if let name = fields.field(.f) {
+      guard fields.isWhole || fields.event.kind(name) != .object else {
+        throw builder.error("the function \(fields.event.shown(name).prefix(60)) is not a name", fields.event.line)
+      }
       fields.name = functionNames.number(of: name, in: fields.event)
     } else if fields.isWhole {
       fields.name = functionNames.number(of: "call")
@@ -142,13 +156,17 @@ struct OperationRecords {
       isConfirmed.append(false)
     }
     fields.function = functions[Int(fields.name)]
+    let hasCondition =
+      fields.field(.ifVersion) != nil || fields.field(.ifValue) != nil
+      || fields.field(.ifAbsent).map(fields.isFalse) == false
+    if hasCondition, fields.function?.mayHaveCondition == true { fields.function = .cas }
   }
 
-  /// Writers mark a missing return with -1 or `Int64.max`, for which this returns nil.
+  /// Writers mark a missing return with -1, `Int64.max` or infinity, for which this returns nil.
   private func time(_ value: EventText.Value?, _ event: EventText, _ builder: borrowing HistoryBuilder) throws(LogError)
     -> Int128?
   {
-    guard let value else { return nil }
+    guard let value, !isEqual(event.text(value), "Infinity"), !isEqual(event.text(value), "inf") else { return nil }
     guard let ticks = EventTime(value, event)?.ticks else {
       throw builder.error("the time \(event.shown(value).prefix(40)) is neither a number nor a date", event.line)
     }
@@ -163,7 +181,8 @@ struct OperationRecords {
     let word = String(word.prefix(40))
     return
       "the status \"\(word)\" is not one of \(outcomes.keys.sorted().joined(separator: ", ")); say what it means with "
-      + "\(HistoryGap.Option("--error", "\(word)=ok")), or with fail, info, absent or mismatch instead of ok"
+      + ["ok", "info", "fail"].map { HistoryGap.Option("--error", "\(word)=\($0)").description }.joined(
+        separator: ", or ")
   }
 
   private mutating func readStatus(_ fields: RecordFields, hasReturned: Bool, _ builder: borrowing HistoryBuilder)
@@ -265,7 +284,8 @@ struct OperationRecords {
     } else if !fields.isWhole,
       !returnsValue || !fields.record.has(RecordLayout.Role.input.bit | RecordLayout.Role.output.bit)
     {
-      result = fields.argument
+      // A write that has no reply must not look like one whose reply repeats its argument.
+      result = fields.function.map(OperationTraits.acknowledged.contains) == true ? nil : fields.argument
     }
     guard returnsValue, let value = result else { return result }
 
@@ -288,7 +308,7 @@ struct OperationRecords {
     return nil
   }
 
-  /// Finds the result among the fields of a reply, and notes the fields that are left unchecked.
+  /// Finds the result among the fields of a reply, and notes the fields that are left unused.
   private mutating func readReplyObject(_ fields: RecordFields, _ status: Status, _ builder: borrowing HistoryBuilder)
     throws(LogError) -> EventText.Value?
   {
@@ -301,6 +321,7 @@ struct OperationRecords {
       ? layout.others(of: fields.reply, in: event, without: RecordLayout.replyRoles).sorted { $0.name < $1.name } : []
 
     if returnsValue, status.outcome == .ok || status.isUnconfirmed, !output.has(RecordLayout.Role.value.bit),
+      !builder.options.layout.repliesHaveValues,
       let other = others.first?.name
     {
       throw builder.error(
@@ -314,14 +335,7 @@ struct OperationRecords {
       gaps.note("the reply in line \(event.line) has a value, but also says that nothing was found")
     }
 
-    for (name, value) in others where !builder.options.ignored.contains(name) {
-      unused.insert(name)
-      let mayRefuse = fields.function.map(Answers.functions.contains) == true && event.isFalse(value)
-      guard status.outcome == .ok, mayRefuse || fields.nonZeroText(value) != nil else { continue }
-      gaps.note(
-        "the field \(name) of the reply in line \(event.line) is not checked; pass --ignore \(name), or use --object",
-        acceptedBy: .init("--ignore", name))
-    }
+    unused.formUnion(others.map(\.name).filter { !builder.options.ignored.contains($0) })
 
     switch fields.function {
     case .contains, .remove, .delete: return output[.found] ?? output[.value]
@@ -334,7 +348,7 @@ struct OperationRecords {
     let requested = layout.others(of: fields.request, in: fields.event, without: RecordLayout.recordRoles).map(\.name)
     unused.formUnion(own + (fields.isWhole ? [] : requested))
 
-    let reserved = ["time", "index", "process", "type", "f", "key", "final"]
+    let reserved = ["time", "index", "process", "type", "f", "key", "final", "version"]
     otherFields.formUnion(own.filter { !reserved.contains(RecordLayout.plain($0)) })
   }
 
@@ -371,6 +385,34 @@ struct OperationRecords {
     }
     values.close(map)
     record.others = Stored(map)
+  }
+
+  private mutating func storeConditions(of fields: RecordFields, in record: inout Record) {
+    let version = fields.output[.version] ?? fields.record[.version]
+    guard version != nil || fields.record.has(RecordLayout.conditions) || fields.input.has(RecordLayout.conditions)
+    else { return }
+    record.isConditional = fields.function == .cas
+
+    let map = values.open(.object)
+    func store(_ name: StaticString, _ value: EventText.Value?) {
+      guard let value else { return }
+      values.append(.string, word: name)
+      values.append(value, of: fields.event)
+    }
+    store("if-version", fields.field(.ifVersion))
+    store("if-absent", fields.field(.ifAbsent))
+    store("if-value", fields.field(.ifValue))
+    store("version", version)
+    // A null can stand for a missing key.
+    let bit = RecordLayout.Role.ifVersion.bit
+    if fields.field(.ifVersion) == nil, fields.record.has(bit) || fields.input.has(bit),
+      fields.function?.mayHaveCondition == true
+    {
+      values.append(.string, word: "if-version")
+      values.append(.null, word: "null")
+    }
+    values.close(map)
+    record.conditions = Stored(map)
   }
 
   private static let zeros: Set<String> = ["", "0", "false", "ok", "nil", "<nil>", "null", "none", "[]", "{}"]

@@ -43,6 +43,12 @@ public struct ReadingOptions: Sendable {
   package var acknowledged: Set<String> = []
   /// Rules that classify an error by a substring of its message. The longest matching substring wins.
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
+  /// Rules that say what the values of a field mean for an operation.
+  package var outcomes: [OutcomeRule] = []
+  /// A regular expression whose named groups are the fields of a line of text.
+  package var pattern: String?
+  /// The line of a log at which to give up if no operation has been found.
+  var lastHopefulLine: Int = .max
   /// The statuses and error texts that mean success, and the statuses that mean `ok: false`.
   var successes: Set<String> = []
   var refusals: Set<String> = []
@@ -75,6 +81,22 @@ public struct ReadingOptions: Sendable {
   }
 
   func function(named name: String) -> Function? { Function(named: functions[name] ?? name) }
+
+  /// Besides the reader's own names, this knows Redis's, and those of `--function` in any case.
+  func meaning(ofFunction name: String) -> String? {
+    if let known = function(named: name) { return "\(known.name)" }
+    return functions.first { $0.key.lowercased() == name.lowercased() }?.value
+      ?? (workload == nil && !ignored.contains(name) ? ["set": "write", "del": "delete"][name.lowercased()] : nil)
+  }
+
+  /// The outcome that `--error` gives to exactly this status.
+  func outcome(declaredFor word: String) -> RecordedHistory.Outcome? {
+    switch errors.last(where: { $0.text == word })?.meaning {
+    case .info: .unknown
+    case .fail: .failed
+    case .absent, .mismatch, nil: nil
+    }
+  }
 }
 
 extension RecordedHistory {
@@ -115,6 +137,10 @@ extension RecordedHistory {
     var options: [HistoryGap.Option] = []
     /// The options that choose each of the two interpretations.
     var readings: [[HistoryGap.Option]] = []
+    /// The only verdict that this interpretation can overturn, if it is weaker or stronger than the main one.
+    var refutes: Refutation?
+
+    enum Refutation { case holding, violation }
 
     enum Role {
       case alternative

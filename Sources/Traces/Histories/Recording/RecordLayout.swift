@@ -10,6 +10,7 @@ struct RecordLayout {
     case chosenValue
     case error, err, clientError, unknown, timeout, timedOut, persisted, ok, found
     case replyKey
+    case ifVersion, ifAbsent, ifValue, version
     /// A field that only an operation record would have.
     case marker
 
@@ -19,8 +20,8 @@ struct RecordLayout {
   /// The fields of one JSON object, by their roles.
   struct Members {
     /// For each role, the value of the field with the preferred name, unless it is null.
-    private var values = InlineArray<24, Int32>(repeating: -1)
-    private var ranks = InlineArray<24, UInt8>(repeating: .max)
+    private var values = InlineArray<28, Int32>(repeating: -1)
+    private var ranks = InlineArray<28, UInt8>(repeating: .max)
     private var present: UInt32 = 0
     /// Whether the object has a field that has no role in a reply.
     private(set) var hasOthers: Bool = false
@@ -58,7 +59,8 @@ struct RecordLayout {
   /// The fields that suggest that an operation may not have succeeded.
   static let doubts: UInt32 = mask(.error, .err, .unknown, .timeout, .timedOut, .persisted)
   static let replyRoles: UInt32 = doubts | mask(.value, .status, .ok, .found, .replyKey)
-  static let recordRoles: UInt32 = ~mask(.clientError, .found, .replyKey, .marker)
+  static let conditions: UInt32 = mask(.ifVersion, .ifAbsent, .ifValue)
+  static let recordRoles: UInt32 = ~mask(.clientError, .found, .replyKey, .marker, .version)
 
   /// The plain names for each role, in order of preference.
   private var names: [Role: [String]] = [
@@ -67,7 +69,8 @@ struct RecordLayout {
     .key: ["key"], .status: ["status", "outcome"], .final: ["final", "final?"], .value: ["value", "val", "arg"],
     .error: ["error"], .err: ["err"], .clientError: ["clienterror"], .unknown: ["unknown"], .timeout: ["timeout"],
     .timedOut: ["timedout"], .persisted: ["persisted"], .ok: ["ok", "success"], .found: ["exists", "found"],
-    .replyKey: ["key"], .marker: ["output", "f", "op"],
+    .replyKey: ["key"], .marker: ["output", "f", "op"], .ifVersion: ["ifversion"], .ifAbsent: ["ifabsent"],
+    .ifValue: ["ifvalue"], .version: ["version"],
   ]
   private var spellings: Names = Names()
   private var known: [Name] = []
@@ -116,6 +119,9 @@ struct RecordLayout {
       return known[index].mask & roles == 0 ? (event.string(name), value) : nil
     }
   }
+
+  /// The roles that a field can have, given its plain name.
+  func roles(of plain: String) -> UInt32 { names.reduce(0) { $1.value.contains(plain) ? $0 | $1.key.bit : $0 } }
 
   func name(of role: Role, in event: EventText) -> String? {
     let all = event.members(0).map { event.string($0.name) }

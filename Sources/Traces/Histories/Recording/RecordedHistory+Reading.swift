@@ -15,67 +15,67 @@ extension RecordedHistory {
   public init(
     reading path: String, name: String? = nil, options: ReadingOptions, isStopped: @escaping () -> Bool = { false }
   ) throws(LogError) {
-    let name = name ?? path
-    var wasStopped = false
-    func stops() -> Bool {
-      wasStopped = wasStopped || isStopped()
-      return wasStopped
-    }
-    let input = try LogInput(path: path, name: name, isStopped: stops)
-
-    do {
-      if let history = try DbcopFile(input)?.history(options: options, isStopped: stops) {
-        self = history
-        return
-      }
-    } catch { if !wasStopped { throw error } }
-
-    var reader = LayoutReader(file: name, options: options, isStopped: stops)
-    try reader.takeLines(of: input, after: 0, isLast: true, isStopped: stops)
-
-    var history = RecordedHistory(options.type ?? .register, .operations([]))
-    do { history = try reader.finish() } catch { if !wasStopped { throw error } }
-    if wasStopped { history.reading.stoppedAtLine = input.line }
-    self = history
+    try self.init(joining: [(path, name ?? path)], name: name ?? path, options: options, isStopped: isStopped)
   }
 
   /// Reads one history from several files, such as one for each client. Their times must come from the same clock.
   ///
   /// The history's lines are numbered through all files, and a remark says which file has which.
   package init(
-    joining files: [(path: String, name: String)], name: String, options given: ReadingOptions,
+    joining files: [(path: String, name: String)], name: String, options: ReadingOptions,
     isStopped: @escaping () -> Bool
+  ) throws(LogError) {
+    try self.init(name: name, options: options, isStopped: isStopped) { stops throws(LogError) in
+      try files.map { file throws(LogError) in
+        .input(try RepeatableInput(path: file.path, name: file.name, isStopped: stops))
+      }
+    }
+  }
+
+  /// Reads a history from what the user's mapping has made of one file, or of several that are joined.
+  package init(
+    mapped files: [(name: String, lines: [MappedLine])], name: String, options: ReadingOptions,
+    isStopped: @escaping () -> Bool
+  ) throws(LogError) {
+    try self.init(name: name, options: options, isStopped: isStopped) { _ in files.map(HistorySource.File.mapped) }
+  }
+
+  /// - Parameter open: Opens the files, given a function that says whether to stop waiting for a pipe.
+  private init(
+    name: String, options given: ReadingOptions, isStopped: @escaping () -> Bool,
+    open: (@escaping () -> Bool) throws(LogError) -> [HistorySource.File]
   ) throws(LogError) {
     var wasStopped = false
     func stops() -> Bool {
       wasStopped = wasStopped || isStopped()
       return wasStopped
     }
+    let files = try open(stops)
+    let source = HistorySource(name: name, files: files, isStopped: stops)
     var options = given
-    options.isJoined = true
+    options.isJoined = files.count > 1
     // The first file alone may have few of the writes that its reads return.
-    options.sampleSize *= 10
+    if options.isJoined { options.sampleSize *= 10 }
 
-    var reader = LayoutReader(file: name, options: options, isStopped: stops)
-    var ends: [Int] = []
     var history = RecordedHistory(options.type ?? .register, .operations([]))
     do throws(LogError) {
-      for (index, file) in files.enumerated() where !wasStopped {
-        let input = try LogInput(path: file.path, name: file.name, isStopped: stops)
-        try reader.takeLines(of: input, after: ends.last ?? 0, isLast: index == files.count - 1, isStopped: stops)
-        ends.append((ends.last ?? 0) + input.line)
-        if index < files.count - 1 { try reader.endFile() }
+      if !options.isJoined, case .input(let input) = files[0], let file = try DbcopFile(input.open()) {
+        history = try file.history(options: options, isStopped: stops)
+        try options.requireUse(in: history, hasFields: false, file: name)
+      } else {
+        history = try LayoutReader(source, options).history()
       }
-      history = try reader.finish()
     } catch  where !wasStopped {
-      guard error.file == name, let line = error.line else { throw error }
-      let index = min(ends.count { $0 < line }, files.count - 1)
-      throw LogError(error.reason, file: files[index].name, line: line - (index > 0 ? ends[index - 1] : 0))
+      guard options.isJoined, error.file == name, let line = error.line else { throw error }
+      let index = min(source.ends.count { $0 < line }, files.count - 1)
+      throw LogError(error.reason, file: files[index].name, line: line - (index > 0 ? source.ends[index - 1] : 0))
     } catch {}
 
-    if wasStopped { history.reading.stoppedAtLine = ends.last ?? 0 }
-    let starts = zip(files, [0] + ends).prefix(20).map { "\($0.name) begins at line \($1 + 1)" }
-    history.remarks.append("The lines of the joined files are numbered through: \(starts.joined(separator: ", ")).")
+    if wasStopped { history.reading.stoppedAtLine = source.ends.last ?? 0 }
+    if options.isJoined {
+      let starts = zip(files, [0] + source.ends).prefix(20).map { "\($0.name) begins at line \($1 + 1)" }
+      history.remarks.append("The lines of the joined files are numbered through: \(starts.joined(separator: ", ")).")
+    }
     self = history
   }
 
@@ -90,43 +90,11 @@ extension RecordedHistory {
 
   /// Reads a history from a string, which is convenient for tests.
   public init(parsing text: String, options: ReadingOptions) throws(LogError) {
-    var reader = LayoutReader(file: "text", options: options)
-    for (number, line) in Array(text.utf8).split(separator: 10, omittingEmptySubsequences: false).enumerated() {
-      try line.withUnsafeBufferPointer { line throws(LogError) in
-        try reader.take(UnsafeRawBufferPointer(line), number + 1)
-      }
-    }
-    self = try reader.finish()
+    let input = RepeatableInput(bytes: Array(text.utf8) + [10], name: "text")
+    self = try LayoutReader(HistorySource(name: "text", files: [.input(input)]) { false }, options).history()
   }
 
   public init(parsing text: String, type: ObjectType? = nil) throws(LogError) {
     try self.init(parsing: text, options: ReadingOptions(type: type))
-  }
-}
-
-extension LayoutReader {
-  /// - Parameter offset: The number of lines in earlier files.
-  fileprivate mutating func takeLines(of input: LogInput, after offset: Int, isLast: Bool, isStopped: () -> Bool)
-    throws(LogError)
-  {
-    var unpolledBytes = 0
-    input.pieceLength = 1 << 20
-    while true {
-      let next: UnsafeRawBufferPointer?
-      do { next = try input.nextBytes() } catch {
-        // Tolerate a truncated compressed file, which is what a crash of the writer leaves behind.
-        guard input.line > 0, error.isCutOff else { throw error }
-        return try skipDamagedLine(offset + input.line + 1, error.reason)
-      }
-      guard let line = next else { return }
-
-      try take(
-        line, offset + input.line, isUnfinished: isLast && input.isUnfinished, carriageReturns: input.carriageReturns)
-      if !allowsPieces { input.pieceLength = nil }
-      unpolledBytes += line.count + 1
-      guard unpolledBytes >= 1 << 16 else { continue }
-      unpolledBytes = 0
-      if isStopped() { return }
-    }
   }
 }

@@ -188,6 +188,7 @@ public struct RecordedHistory: Sendable {
   /// Two final reads that returned different values, although no update began or ended between them.
   var divergence: (first: Int, second: Int)?
   var rivals: [Rival] = []
+  var marks: [Mark] = []
 
   /// The type as `--type` and the report name it.
   public var typeName: String { service?.rawValue ?? workload?.rawValue ?? type.rawValue }

@@ -13,9 +13,6 @@ struct UnusedResults {
     "result", "results", "res", "output", "out", "response", "resp", "reply", "answer", "return", "returned", "ret",
     "retval", "returnvalue", "readvalue", "val", "values", "got", "observed",
   ]
-  private static let flagNames: Set<String> = resultNames.union([
-    "ok", "success", "succeeded", "applied", "swapped", "acquired", "changed", "found",
-  ])
 
   private var fields: [String: Field] = [:]
   /// The fields that also occur in invocations or plain acknowledgements, and so cannot be results. Examples are node
@@ -51,10 +48,6 @@ struct UnusedResults {
         guard looksLikeResult || !hasValues, differs, !Self.isStatus(other, event) else { continue }
         let contradicts = looksLikeResult && value.map(event.kind) == event.kind(other) && !event.isComposite(other)
         add(name, line, looksLikeResult: looksLikeResult, contradictsValue: contradicts)
-      } else if Answers.functions.contains(function), Self.flagNames.contains(plainName), event.truth(other) == false,
-        differs
-      {
-        add(name, line, looksLikeResult: true, contradictsValue: true)
       } else if !hasValues {
         metadata.insert(name)
       }
@@ -65,7 +58,7 @@ struct UnusedResults {
   /// this fast test is enough.
   private static func hasTellingName(_ event: EventText) -> Bool {
     event.members(0).contains { name, _ in
-      EventFields.standardField(event.text(name)) == nil && flagNames.contains(plain(event.string(name)))
+      EventFields.standardField(event.text(name)) == nil && resultNames.contains(plain(event.string(name)))
     }
   }
 

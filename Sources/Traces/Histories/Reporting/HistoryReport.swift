@@ -53,6 +53,16 @@ public struct HistoryReport: Sendable {
     return findings.undecided.isEmpty ? .holds : .inconclusive
   }
 
+  /// Whether every model is violated that the history can be checked for. A model does not count if the file lacks what
+  /// it needs, such as final reads.
+  package var violatesEveryModel: Bool {
+    guard summary == .violated, findings.holding.isEmpty, !isStopped else { return false }
+    return findings.undecided.allSatisfy { finding in
+      guard case .unknown(let reason) = finding.verdict else { return true }
+      return !gaps.contains { $0.reason == reason }
+    }
+  }
+
   /// Whether any check was stopped before it reached a verdict.
   public var isStopped: Bool { findings.contains(where: \.isStopped) }
 

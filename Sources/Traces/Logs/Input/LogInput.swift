@@ -47,6 +47,13 @@ public final class LogInput {
     try self.init(path: path, name: name, spool: nil, isStopped: isStopped)
   }
 
+  /// - Parameter waits: Whether a read can block until the writer continues.
+  init(_ source: any ByteSource, name: String, waits: Bool) {
+    self.name = name
+    self.source = source
+    self.waits = waits
+  }
+
   init(path: String, name: String, spool: Spool?, isStopped: @escaping () -> Bool) throws(LogError) {
     self.name = name
     do {

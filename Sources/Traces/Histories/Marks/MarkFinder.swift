@@ -1,0 +1,214 @@
+/// Finds the marks of a history, among the operations that count as successful. Takes O(unexplained values) time.
+struct MarkFinder {
+  private typealias Text = UnexplainedValues.Text
+  private typealias Group = FieldContrast.Group
+
+  private struct Cell: Hashable {
+    let column: Int32
+    let function: Int32
+    let text: Text
+  }
+
+  private let traits: OperationTraits
+  private let options: ReadingOptions
+  /// `answered` counts the queries that have returned a value, or the writes whose value was read.
+  private var counts: [Cell: (all: Int, answered: Int)] = [:]
+  private var totals: [(all: Int, answered: Int)]
+  /// The functions that have been used with a condition.
+  private var conditional: Set<Int32> = []
+  /// The results that no update has written, and that may be error messages, with the functions that returned them.
+  private var oddResults: [(function: String, text: String)] = []
+
+  /// - Parameter returnsWrittenValues: Whether a query can only return a value that an update has as its argument.
+  init(_ builder: borrowing HistoryBuilder, returnsWrittenValues: Bool) {
+    traits = builder.traits
+    options = builder.options
+    totals = traits.functions.map { _ in (0, 0) }
+    let unwritten = returnsWrittenValues ? Self.unwrittenResults(builder.operations, builder.names) : []
+    guard !traits.values.columns.isEmpty || !unwritten.isEmpty else { return }
+
+    let results = Set(builder.operations.lazy.map(\.result).filter(Names.isValue))
+    let refused = builder.answers.refusedOperations
+    var strays: [Int32: Set<Int32>] = [:]
+    for (index, operation) in traits.operations.enumerated() {
+      let isTransaction = !builder.transactions.isEmpty
+      let span = isTransaction ? builder.transactions[index].span : builder.operations[index].span
+      guard span.outcome == .ok, !refused.contains(index) else { continue }
+
+      let isStray = !isTransaction && unwritten.contains(builder.operations[index].result)
+      if isStray { strays[builder.operations[index].result, default: []].insert(operation.function) }
+      let isRead = returnsWrittenValues && builder.operations[index].call.writtenValue.map(results.contains) == true
+      count(operation, isAnswered: operation.isAnswered && !isStray || isRead)
+    }
+    findOddResults(among: strays, builder.names, unwritten: unwritten)
+  }
+
+  private static func unwrittenResults(_ operations: [RecordedHistory.Operation], _ names: Names) -> Set<Int32> {
+    var isWritten = [Bool](repeating: false, count: names.count)
+    for operation in operations {
+      switch operation.call {
+      case .write(let value), .compareAndSet(_, let value), .enqueue(let value), .push(let value):
+        if Names.isValue(value) { isWritten[Int(value)] = true }
+      default: break
+      }
+    }
+    return Set(operations.lazy.map(\.result).filter { Names.isValue($0) && !isWritten[Int($0)] })
+  }
+
+  private mutating func count(_ operation: OperationTraits.Operation, isAnswered: Bool) {
+    if operation.isConditional { conditional.insert(operation.function) }
+    let answers = isAnswered ? 1 : 0
+    totals[Int(operation.function)].all += 1
+    totals[Int(operation.function)].answered += answers
+    func add(_ column: Int32, _ text: Text) {
+      let cell = Cell(column: column, function: operation.function, text: text)
+      counts[cell, default: (0, 0)].all += 1
+      if isAnswered { counts[cell]!.answered += 1 }
+    }
+    let traits = traits
+    traits.forEachEntry(of: operation) { if $0.text != UnexplainedValues.none { add($0.column, $0.text) } }
+    if let column = traits.replyColumn, operation.reply != UnexplainedValues.none { add(column, operation.reply) }
+  }
+
+  /// A result is odd if an update got the same reply, or if it looks like a message and the written values do not.
+  private mutating func findOddResults(among strays: [Int32: Set<Int32>], _ names: Names, unwritten: Set<Int32>) {
+    guard !strays.isEmpty else { return }
+    let written = (0..<Int32(names.count)).lazy.filter { !unwritten.contains($0) }.prefix(1_000).map(names.text)
+    let areNumbers = !written.isEmpty && written.allSatisfy { Double($0) != nil }
+    let haveSpaces = written.contains { $0.contains(" ") }
+    let replies = traits.replyColumn.map { traits.values.columns[Int($0)].texts }
+
+    for value in strays.keys.sorted().prefix(1_000) where names.type(of: value) == .string {
+      let text = names.text(of: value)
+      guard Double(text) == nil, !OutcomeWords.isPlaceholder(text), !OutcomeWords.maySayNothing(text),
+        text != options.initial, names.literal(of: value) != options.initial,
+        OutcomeWords.status(text, options) != .outcome(.ok),
+        areNumbers || text.split(separator: " ").count > 2 && !haveSpaces || replies?.existingNumber(of: text) != nil
+          || ValueKind(text, options) == .error
+      else { continue }
+      for function in strays[value]!.sorted().map({ traits.functions[Int($0)].name })
+      where options.outcomes.rule(for: text, in: options.layout.returnedField, function: function) == nil {
+        oddResults.append((function, text))
+      }
+    }
+  }
+
+  // MARK: Marks
+
+  var marks: [Mark] {
+    let cells = Dictionary(grouping: counts, by: \.key.column)
+    var marks = cells.keys.sorted().flatMap { self.marks(in: $0, cells[$0]!) }
+    guard !oddResults.isEmpty else { return marks }
+
+    let field = options.layout.returnedField
+    let shapes = oddResults.count > 3 ? oddResults.map { ($0.function, Self.pattern(ofResult: $0.text)) } : oddResults
+    var seen: Set<OutcomeRule> = []
+    let rules = shapes.map { OutcomeRule(.info, function: $0.0, field: field, pattern: $0.1) }
+      .filter { seen.insert($0).inserted }
+    let dismissal = rules.map { OutcomeRule(.ok, function: $0.function, field: field, pattern: $0.pattern).option }
+    if !marks.contains(where: { $0.field == field }) {
+      marks.append(Mark(field: field, rules: [], dismissal: [], otherMeanings: []))
+    }
+    for index in marks.indices where marks[index].field == field {
+      marks[index].rules += rules
+      marks[index].dismissal += dismissal
+    }
+    return marks
+  }
+
+  /// The pattern must not match the values that were written, so a single word stays as it is.
+  private static func pattern(ofResult text: String) -> String { text.contains(" ") ? ValueKind.shape(of: text) : text }
+
+  private func marks(in column: Int32, _ cells: [(key: Cell, value: (all: Int, answered: Int))]) -> [Mark] {
+    let field = traits.values.columns[Int(column)]
+    guard !field.isExplained else { return [] }
+    let isReply = column == traits.replyColumn
+
+    var groups: [Group] = []
+    var answered: FieldContrast.Counts = [:]
+    for (number, (name, builtIn)) in traits.functions.enumerated() where totals[number].all > 0 {
+      if isReply, builtIn.map(OperationTraits.acknowledged.contains) != true || options.acknowledged.contains(name) {
+        continue
+      }
+      var group = Group(
+        function: name, builtIn: builtIn,
+        hasConditions: builtIn?.isConditional == true || conditional.contains(Int32(number)), counts: [:])
+      var rest = totals[number]
+      for (cell, count) in cells where cell.function == number {
+        // A reply that repeats the argument, or that has a role, counts as a plain acknowledgement.
+        let text = cell.text == OperationTraits.noReply ? "ok" : traits.values.text(cell.text, in: column)
+        group.counts[text, default: 0] += count.all
+        if count.answered > 0 { group.observed[text, default: 0] += count.answered }
+        rest.all -= count.all
+        rest.answered -= count.answered
+      }
+      if rest.all > 0 { group.counts[nil] = rest.all }
+      if rest.answered > 0 { group.observed[nil] = rest.answered }
+      if group.isQuery { answered.merge(group.observed, uniquingKeysWith: +) }
+      groups.append(group)
+    }
+
+    let texts = Set(groups.flatMap(\.counts.keys))
+    if field.hasColumnsInside, texts.isSubset(of: [nil, UnexplainedValues.map]) { return [] }
+    var harmless = texts.filter { text in field.isForErrors && text.map { !OutcomeWords.isNoError($0, options) } == true
+    }
+    if isReply, traits.repliesAreValues { harmless = texts.filter { ValueKind($0, options) != .error } }
+
+    let contrast = FieldContrast(
+      field.name, groups, answered: answered, isReply: isReply, harmless: Array(harmless), options)
+    return contrast.splits.map { split in
+      var mark = mark(field.name, zip(groups, split).map { ($0, $1) }, contrast, isReply: isReply)
+      // The errors in the field still count, so it cannot be ignored.
+      if field.isForErrors { mark.dismissal = mark.options(for: .ok) }
+      return mark
+    }
+  }
+
+  private func mark(
+    _ field: String, _ parts: [(group: Group, marked: Set<String?>)], _ contrast: FieldContrast, isReply: Bool
+  ) -> Mark {
+    let affected = parts.filter { !$0.marked.isEmpty }
+    let marked = Set(affected.flatMap(\.marked))
+    let usual = Set(parts.flatMap { Set($0.group.counts.keys).subtracting($0.marked) })
+    let needsFunctions = isReply || field.contains(":") || !marked.isDisjoint(with: usual)
+    let rules =
+      needsFunctions
+      ? affected.flatMap { group, marked in
+        Self.rules(field, group.function, marked: marked, usual: Set(group.counts.keys).subtracting(marked))
+      } : Self.rules(field, nil, marked: marked, usual: usual)
+
+    let functions = affected.map(\.group.builtIn)
+    var meanings: [OutcomeRule.Meaning] = affected.allSatisfy(\.group.isQuery) ? [] : [.fail]
+    if affected.contains(where: \.group.hasConditions) { meanings.append(.mismatch) }
+    if !isReply, functions.allSatisfy({ $0 == .write || $0 == .put }),
+      !marked.contains(where: { [.error, .negative].contains(contrast.kind(of: $0)) })
+    {
+      meanings.append(.ifAbsent)
+    }
+
+    let dismissal: [HistoryGap.Option] =
+      isReply ? affected.map { .init("--ignore-reply", $0.group.function) } : [.init("--ignore", field)]
+    return Mark(field: field, rules: rules, dismissal: dismissal, otherMeanings: meanings)
+  }
+
+  /// Few rules that match the marked values, and none of the usual ones.
+  private static func rules(_ field: String, _ function: String?, marked: Set<String?>, usual: Set<String?>)
+    -> [OutcomeRule]
+  {
+    let literals = marked.compactMap(\.self)
+    let shapes = Set(literals.map(ValueKind.shape))
+    func matched(by patterns: some Collection<String>) -> [String] {
+      usual.compactMap(\.self).filter { text in patterns.contains { OutcomeRule.matches($0, text) } }
+    }
+
+    var patterns = literals
+    if literals.count > 3 {
+      // Fewer patterns may need exceptions for the usual values.
+      let choices: [[String]] = [literals, Array(shapes), ["*"] + literals.filter(\.isEmpty)]
+      patterns = choices.min { $0.count + matched(by: $0).count < $1.count + matched(by: $1).count }!
+    }
+    if marked.contains(nil) { patterns.append(OutcomeRule.null) }
+    return patterns.sorted().map { OutcomeRule(.info, function: function, field: field, pattern: $0) }
+      + matched(by: patterns).sorted().map { OutcomeRule(.ok, function: function, field: field, pattern: $0) }
+  }
+}
