@@ -35,6 +35,16 @@ struct HistoryReadingOptions: ParsableArguments {
       valueName: "kind"))
   var cells: ReadingOptions.Cells?
 
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp(
+      """
+      How the store chooses versions (counter, increasing or opaque), or what a placeholder in a condition means \
+      (absent, any or version), as in 0=absent. Repeatable.
+      """,
+      valueName: "kind"))
+  var versions: [String] = []
+
   @Option(help: ArgumentHelp("The unit of the times that are numbers.", valueName: "unit"))
   var timeUnit: ReadingOptions.TimeUnit?
 
@@ -57,7 +67,7 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     name: .customLong("ignore"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Ignore the events of this function or process, or ignore this field in replies.", valueName: "name")
+      "Ignore the events of this function or process, or ignore this unused field.", valueName: "name")
   )
   var ignored: [String] = []
 
@@ -81,6 +91,32 @@ struct HistoryReadingOptions: ParsableArguments {
   var errors: [(String, String)] = []
 
   @Option(
+    name: .customLong("outcome"), parsing: .singleValue,
+    help: ArgumentHelp(
+      """
+      What a value in a field means for its operation, as in info:acked=false: \(Self.outcomeMeanings). In the value, * \
+      stands for any text, and null for a missing field.
+      """,
+      valueName: "meaning:field=value"),
+    transform: { text in
+      guard let rule = OutcomeRule(text) else {
+        throw ValidationError("write MEANING:FIELD=VALUE, where MEANING is one of \(Self.outcomeMeanings)")
+      }
+      return rule
+    })
+  var outcomes: [OutcomeRule] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "For plain text, a regular expression whose named groups are the fields of a line.", valueName: "regex"))
+  var pattern: String?
+
+  @Option(
+    help: ArgumentHelp("Find the operations with the HistoryMapping in this Swift file.", valueName: "file"),
+    completion: .file())
+  var mapping: String?
+
+  @Option(
     name: .customLong("allow"), parsing: .singleValue,
     help: ArgumentHelp(
       "Accept the history even if part of it could not be checked for this reason. Repeatable.", valueName: "gap"))
@@ -96,6 +132,7 @@ struct HistoryReadingOptions: ParsableArguments {
     RecordedHistory.ObjectType.allCases.map(\.rawValue) + [RecordedHistory.Workload.uniqueIDs, .kafka].map(\.rawValue)
   private static let meanings: String = (ErrorMeaning.allCases.map(\.rawValue) + [ReadingOptions.success]).joined(
     separator: ", ")
+  private static let outcomeMeanings: String = OutcomeRule.Meaning.allCases.map(\.rawValue).joined(separator: ", ")
   private static let roles: [String] =
     ReadingOptions.Field.allCases.map(\.rawValue) + ReadingOptions.Role.allCases.map(\.rawValue)
   private static let fieldNames: String = roles.joined(separator: ", ")
@@ -115,6 +152,12 @@ struct HistoryReadingOptions: ParsableArguments {
     for text in fields where Self.halves(text).map({ Self.roles.contains($0.left) }) != true {
       throw ValidationError("--field \(text): write FIELD=NAME, where FIELD is one of \(Self.fieldNames)")
     }
+    var versionOptions = VersionOptions()
+    for text in versions where !versionOptions.add(text) {
+      throw ValidationError(
+        "--versions \(text): write one of counter, increasing and opaque, or one meaning for each placeholder, "
+          + "as in 0=absent, 0=any or 0=version")
+    }
     for name in acknowledged where !ReadingOptions.functionNames.contains(name) {
       throw ValidationError("--ignore-reply \(name): unknown function; use a name such as add or remove")
     }
@@ -131,6 +174,7 @@ struct HistoryReadingOptions: ParsableArguments {
     options.workload = object == nil ? type.flatMap { RecordedHistory.Workload(rawValue: $0) } : .object
     options.initial = initial
     options.cells = cells
+    for text in versions { _ = options.versions.add(text) }
     options.timeUnit = timeUnit
     options.keys = keys.flatMap { ReadingOptions.Keys(rawValue: $0) }
     for (role, name) in fields.compactMap(Self.halves) { options.setField(role, to: name) }
@@ -139,6 +183,8 @@ struct HistoryReadingOptions: ParsableArguments {
     options.allowsNegativeBalances = negativeBalances
     options.acknowledged = Set(acknowledged)
     for (text, meaning) in errors { options.setError(text, to: meaning) }
+    options.outcomes = outcomes
+    options.pattern = pattern
     options.allowedGaps = Set(allowedGaps)
     options.mayBeTruncated = truncated
     return options

@@ -6,6 +6,7 @@ struct SequentialCheck {
   let objects: ObjectHistory
 
   func verdict(isStopped: () -> Bool) -> Verdict {
+    if let verdict = conditionalVerdict(isStopped: isStopped) { return verdict }
     if objects.hasRegisters, !objects.hasAnswers { return registerVerdict(isStopped: isStopped) }
     let sets = GrowingSetOrder(history: objects.history, operations: objects.operations)
     if objects.type == .set, let verdict = sets.verdict(isStopped: isStopped) { return verdict }
@@ -23,6 +24,21 @@ struct SequentialCheck {
     return explained(search(isStopped: isStopped), isStopped: isStopped)
   }
 
+  /// Tries the checks for keys with conditions or deletes that need no search for a total order.
+  private func conditionalVerdict(isStopped: () -> Bool) -> Verdict? {
+    guard objects.hasConditionalKeys else { return nil }
+    if objects.type != .versioned {
+      guard objects.operations.count >= ConditionalCheck.fewestOperations,
+        objects.type != .register
+          || objects.operations.contains(where: { $0.call == .write(objects.history.absentValue) }),
+        objects.parts().allSatisfy({ KeyHistory($0, of: objects).hasUniqueValues })
+      else { return nil }
+    }
+    if let verdict = cheapVerdict([.versionOrder], isStopped: isStopped) { return verdict }
+    var schedule = StaleReadSchedule(objects, isStopped: isStopped)
+    return schedule?.finishes() == true ? .holds : nil
+  }
+
   private func cheapVerdict(_ checks: [CheapCheck], isStopped: () -> Bool) -> Verdict? {
     guard objects.operations.count >= SingleSessionCheck.fewestOperations else { return nil }
     for check in checks {
@@ -34,6 +50,9 @@ struct SequentialCheck {
   private func registerVerdict(isStopped: () -> Bool) -> Verdict {
     let accesses = RegisterAccesses(objects)
     if let violation = accesses.unwritten { return .violated(violation) }
+    if let verdict = StaleReadCheck.verdict(for: "sequential", objects, accesses, isStopped: isStopped) {
+      return verdict
+    }
     guard accesses.isUnique, CausalOrder.fits(accesses) else {
       if let verdict = cheapVerdict([.singleSession, .weakerModel, .singleKey], isStopped: isStopped) {
         return verdict
@@ -41,14 +60,24 @@ struct SequentialCheck {
       return explained(accesses.searchOrder(of: Array(accesses.all), isStopped: isStopped), isStopped: isStopped)
     }
 
+    switch Self.finding(accesses, isStopped: isStopped) {
+    case .holds: return .holds
+    case .stopped: return .unknown(Verdict.noTime)
+    case .cycle(let order): return .violated(CycleExplainer(history: objects.history, order: order).violation())
+    default: return explained(.impossible, isStopped: isStopped)
+    }
+  }
+
+  /// Checks registers whose values are unique.
+  static func finding(_ accesses: RegisterAccesses, isStopped: () -> Bool) -> RegisterFinding {
     // Derive ordering constraints from the values that were read. They expose most violations without a search, and
     // otherwise prune the search.
     var order = CausalOrder(accesses, sources: accesses.sources)
     order.addSources(of: accesses.all)
     var answer = order.saturate(Array(accesses.all), isTotal: true, isStopped: isStopped)
-    if answer == .impossible { return .violated(CycleExplainer(history: objects.history, order: order).violation()) }
+    if answer == .impossible { return .cycle(order) }
     if answer == .possible { answer = accesses.searchOrder(of: Array(accesses.all), order, isStopped: isStopped) }
-    return explained(answer, isStopped: isStopped)
+    return answer == .possible ? .holds : answer == .stopped ? .stopped : .unexplained
   }
 
   /// Converts a search result to a verdict. A violation is reduced to a few operations that conflict regardless of the
@@ -75,6 +104,7 @@ struct SequentialCheck {
   {
     let history = objects.history
     var effects: [Effect] = []
+    var kept: [Int] = []
     var processNumbers: [Int32: Int] = [:]
     var keyNumbers: [Int32: Int32] = [:]
     var processes: [[SerialCall]] = []
@@ -89,6 +119,7 @@ struct SequentialCheck {
       processes[process].append(
         SerialCall(operation: Int32(effects.count), key: key, begin: operation.span.begin, isRequired: isCertain))
       effects.append(effect)
+      kept.append(index)
     }
 
     func run<Object: SequentialSpecification>(_ object: Object) -> SerialAnswer {
@@ -97,6 +128,7 @@ struct SequentialCheck {
     }
     if let object = history.object { return run(UserObject(effects: effects, object)) }
     switch objects.type {
+    case .versioned: return run(VersionedObject(kept, of: objects))
     case .kv: return run(TextObject(effects: effects, names: history.names))
     case .set: return run(SetObject(effects: effects, lists: history.lists))
     case .queue: return run(QueueObject(effects: effects))
