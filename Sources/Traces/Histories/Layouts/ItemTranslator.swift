@@ -120,7 +120,8 @@ struct ItemTranslator {
     guard let function, function.mayHaveCondition else { return false }
     let expected = function == .cas ? nil : values[.expected].flatMap { item.isText($0, "") ? nil : $0 }
     let requiresAbsence =
-      values[.ifAbsent].map { isSet(item.shown($0)) } == true || traits.requiresAbsence(item.item, function)
+      values[.ifAbsent].map { item.isText($0, "*") || isSet(item.shown($0)) } == true
+      || traits.requiresAbsence(item.item, function)
 
     append("if-value", expected, item)
     append("if-version", values[.ifVersion], item)

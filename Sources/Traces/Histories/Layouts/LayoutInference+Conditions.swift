@@ -2,10 +2,12 @@
 extension LayoutInference {
   private var writes: [Item] { calls.filter { [.write, .put].contains(function(of: $0)) } }
 
-  /// The unused fields and the extra arguments that only writes have.
+  private var deletes: [Item] { calls.filter { function(of: $0) == .delete } }
+
+  /// The unused fields and the extra arguments that only writes and deletes have.
   private var fieldsOfWrites: [String] {
     let queries = items.filter { function(of: $0)?.returnsValue == true }
-    let writes = writes
+    let writes = writes + deletes
     let extras = sample.elementNames.filter { name in
       layout.field(for: .arguments).map { name.hasPrefix("\($0).") } == true && !given.ignored.contains(name)
         && !used.contains(name)
@@ -21,6 +23,7 @@ extension LayoutInference {
     layout.hasConditionalWrites = given.outcomes.contains { $0.meaning == .ifAbsent }
     if sample.names.contains("if-value") { used.insert("if-value") }
     guard !writes.isEmpty else { return }
+    if sample.names.contains("if-value") { doubtWritesWithoutCondition("if-value") }
     findExpectedValues()
     findVersions()
   }
@@ -71,12 +74,17 @@ extension LayoutInference {
     let patterns = Set(writes.map { $0[name]?.text ?? OutcomeRule.null }).intersection([OutcomeRule.null, ""])
     // A writer that leaves the field out has no condition in mind.
     guard patterns.contains("") || writes.contains(where: { $0[FieldSample.nullName(name)] != nil }) else { return }
-    let rules = patterns.sorted().map { OutcomeRule(.ifAbsent, field: name, pattern: $0) }
+    // A delete never requires an absent key.
+    let functions: [String?] = deletes.isEmpty ? [nil] : Set(writes.map { "\(function(of: $0)!.name)" }).sorted()
+    let rules = functions.flatMap { function in
+      patterns.sorted().map { OutcomeRule(.ifAbsent, function: function, field: name, pattern: $0) }
+    }
     guard !given.outcomes.contains(where: { $0.field == name }) else { return }
     alternatives.append(
       .init(
         doubt: "whether a write with an empty \(name) requires an absent key",
-        own: rules.map { OutcomeRule(.ok, field: name, pattern: $0.pattern).option }, other: rules.map(\.option),
+        own: rules.map { OutcomeRule(.ok, function: $0.function, field: name, pattern: $0.pattern).option },
+        other: rules.map(\.option),
         addsConditions: true))
   }
 
@@ -84,8 +92,9 @@ extension LayoutInference {
   private func holdsEarlierValues(_ name: String) -> Bool {
     var matches = 0
     var texts: [String] = []
-    for writes in Dictionary(grouping: writes, by: { item in key.flatMap { Self.scalar(item[$0], at: 0) } }).values {
-      let values = writes.map(value)
+    let updates = calls.filter { [.write, .put, .delete].contains(function(of: $0)) }
+    for writes in Dictionary(grouping: updates, by: { item in key.flatMap { Self.scalar(item[$0], at: 0) } }).values {
+      let values = writes.map { function(of: $0) == .delete ? nil : value(of: $0) }
       for (index, item) in writes.enumerated() {
         guard let text = item[name]?.text, !text.isEmpty, item[name]?.type != .boolean else { continue }
         texts.append(text)
@@ -161,7 +170,7 @@ extension LayoutInference {
   /// Whether most conditions are texts that the same key has in another field of another operation.
   private func names(versionsIn name: String, _ condition: String) -> Bool {
     let versions = Set(tokens(in: name, of: operations).map { [$0.key, $0.token] })
-    let conditions = tokens(in: condition, of: writes.filter { $0[condition]?.text != $0[name]?.text })
+    let conditions = tokens(in: condition, of: (writes + deletes).filter { $0[condition]?.text != $0[name]?.text })
     let matches = conditions.filter { versions.contains([$0.key, $0.token]) }
     return 2 * matches.count >= max(1, conditions.count)
       && 4 * Set(matches.map(\.token)).count >= min(matches.count, 12)

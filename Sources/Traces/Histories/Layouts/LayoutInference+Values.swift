@@ -152,7 +152,12 @@ extension LayoutInference {
     func score(_ name: String?) -> Int { cells(name, in: reads).count { written.contains($0.text) && $0.isScalar } }
     let candidates = unused.filter { FieldName($0).isResult && $0 != given.roles[.status] }
     if splitReply(among: candidates + [known].compactMap(\.self)) { return }
-    let replies = candidates.filter { name in cells(name).contains { $0.type == .map } && known == nil }
+    // If reads have their values next to a reply, and not inside it, the reply holds only details such as a version.
+    let replies = candidates.filter { name in
+      let parts = cells(name, in: reads).flatMap(\.parts)
+      let hasOnlyDetails = score(argument) > 0 && !parts.isEmpty && !parts.contains { written.contains($0.text) }
+      return cells(name).contains { $0.type == .map } && known == nil && !hasOnlyDetails
+    }
     let best = candidates.filter { score($0) > 0 || argument == nil }.max { score($0) < score($1) }
 
     if let known, known != given.roles[.status], score(known) >= score(best), !isStatus(known, written) {

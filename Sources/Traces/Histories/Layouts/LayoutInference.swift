@@ -19,6 +19,12 @@ struct LayoutInference {
     var field: String?
     /// Whether the other reading only makes writes conditional, so that it cannot explain a violation.
     var addsConditions: Bool = false
+
+    /// The fields that the other reading takes for conditions or versions.
+    var fieldsOfConditions: [String] {
+      guard addsConditions else { return [] }
+      return other.filter { $0.name == "--field" }.map { String($0.value.drop { $0 != "=" }.dropFirst()) }
+    }
   }
 
   let sample: FieldSample

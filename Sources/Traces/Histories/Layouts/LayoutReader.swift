@@ -48,6 +48,15 @@ struct LayoutReader {
   private func refusal(_ error: LogError) -> LogError {
     // The refusal of an option says what to pass instead of it, and not in addition.
     guard !error.reason.hasPrefix("--") else { return error }
+    // An update that returns false is no mistake if it has a condition.
+    let inference = try? LayoutInference(survey.sample, file: source.name, options: options)
+    if let condition = inference?.alternatives.first(where: { $0.addsConditions && tryReading($0.other) != nil }) {
+      var error = error
+      error.reason =
+        "\(error.reason.prefix { $0 != ";" }); if updates have conditions, pass \(Self.text(condition.other))"
+        + error.reason.drop { $0 != ";" }
+      return error
+    }
     // A mapping helps with a home-made layout, but not with a mistake in a standard one, or in an option.
     let isHomeMade = !survey.sample.isStandard || error.reason.contains("--field") || error.reason.contains("--pattern")
     return TriedAdvice.refusal(error, offersMapping: isHomeMade && !source.isMapped) { advice in
@@ -90,6 +99,8 @@ struct LayoutReader {
 
   private func historyWithRivals() throws(LogError) -> RecordedHistory {
     var (history, inference) = try read(adding: [])
+    // The fields that seem to be conditions or versions.
+    var questions: [String: HistoryGap] = [:]
     for alternative in inference.alternatives.prefix(Self.maxAlternatives) {
       guard var other = tryReading(alternative.other), other.typeName == history.typeName || alternative.addsConditions
       else { continue }
@@ -99,12 +110,17 @@ struct LayoutReader {
       let readings =
         alternative.isLikelier ? [alternative.other, alternative.own] : [alternative.own, alternative.other]
       let choices = readings.map(Self.text).joined(separator: ", or ")
-      history.addRival(
-        other, "the verdict depends on \(alternative.doubt); pass \(choices)", readings,
-        refutes: alternative.addsConditions ? .holding : nil)
+      let question = HistoryGap("the verdict depends on \(alternative.doubt); pass \(choices)", readings: readings)
+      history.addRival(other, question.reason, readings, refutes: alternative.addsConditions ? .holding : nil)
+      for field in alternative.fieldsOfConditions where questions[field] == nil { questions[field] = question }
     }
 
-    for mark in history.marks.prefix(Self.maxMarks) { addRivals(for: mark, inference, to: &history) }
+    for token in history.repeatedTokens where questions[token.field] == nil {
+      history.gaps.append(gap(for: token, inference))
+    }
+    for mark in history.marks.prefix(Self.maxMarks) {
+      addRivals(for: mark, inference, asking: questions[mark.field], to: &history)
+    }
     if Set(history.marks.map(\.field)).count > 1 { addRival(doubtingAll: history.marks, besides: [], to: &history) }
     if history.marks.count > Self.maxMarks {
       let fields = history.marks.dropFirst(Self.maxMarks)
@@ -120,7 +136,23 @@ struct LayoutReader {
 
   // MARK: Marks
 
-  private func addRivals(for mark: Mark, _ inference: LayoutInference, to history: inout RecordedHistory) {
+  private func gap(for token: RepeatedToken, _ inference: LayoutInference) -> HistoryGap {
+    let dismissal = Option("--ignore", token.field)
+    let condition = LayoutInference.option("if-version", token.field)
+    // Only one field can have that role.
+    let isTaken = inference.layout.field(for: .ifVersion) != nil || inference.used.contains("if-version")
+    let isReadable = !isTaken && tryReading([condition])?.type == .versioned
+    return HistoryGap(
+      "the updates in lines \(token.lines[0]) and \(token.lines[1]) both succeeded with the same \(token.field), which "
+        + "is a lost update if that is their condition; \(isReadable ? "pass \(condition)" : TriedAdvice.mapping), "
+        + "or pass \(dismissal) if it is irrelevant",
+      acceptedBy: isReadable ? [] : [dismissal], readings: isReadable ? [[condition], [dismissal]] : [])
+  }
+
+  /// - Parameter likelier: The question to ask first, if the field seems to have a role.
+  private func addRivals(
+    for mark: Mark, _ inference: LayoutInference, asking likelier: HistoryGap?, to history: inout RecordedHistory
+  ) {
     let others = ([.info] + mark.otherMeanings).compactMap { meaning in
       tryReading(mark.options(for: meaning), to: meaning == .ifAbsent ? nil : inference).map {
         (meaning: meaning, history: $0)
@@ -129,12 +161,16 @@ struct LayoutReader {
     let readings = others.map { mark.options(for: $0.meaning) } + [mark.dismissal]
     let choices = others.map { "\(Self.text(mark.options(for: $0.meaning))) if \(Self.phrase(for: $0.meaning))" }
     let question =
-      "the verdict depends on what \(mark.description) says about an operation; pass "
-      + (choices + ["\(Self.text(mark.dismissal)) if it says nothing"]).joined(separator: ", or ")
+      "the verdict depends on what \(mark.description) means; pass "
+      + (choices + ["\(Self.text(mark.dismissal)) if it is irrelevant"]).joined(separator: ", or ")
 
     // An unknown outcome allows more than any other meaning, so only that can explain a violation.
     for (meaning, other) in others {
-      history.addRival(other, question, readings, refutes: meaning == .info ? .violation : .holding)
+      // A condition cannot explain a violation.
+      let first = meaning == .info ? nil : likelier
+      history.addRival(
+        other, first?.reason ?? question, first?.readings ?? readings, refutes: meaning == .info ? .violation : .holding
+      )
     }
     if others.first?.meaning != .info { history.gaps.append(HistoryGap(question, acceptedBy: mark.dismissal)) }
   }

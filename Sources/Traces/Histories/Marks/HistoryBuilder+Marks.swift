@@ -17,7 +17,8 @@ extension HistoryBuilder {
     if role(of: index, function) != function { traits.noteCondition(of: index) }
     let meaning = traits.end(index, event, reply: reply, argument: argument, names, isRecord: options.layout.hasRecords)
     guard meaning == .ifAbsent else { return meaning }
-    guard role(of: index, function) == .cas else {
+    // A rule for a missing field also matches the queries.
+    guard role(of: index, function) == .cas || function.returnsValue else {
       throw error(
         "--outcome if-absent applies to this \(function.name), but only a put, write, delete or cas can have a condition",
         event.line)
@@ -43,12 +44,21 @@ extension HistoryBuilder {
   func marks(for type: ObjectType) -> [Mark] {
     // These formats are fixed, and every field of theirs is known.
     guard workload != .kafka, service != .etcd, !traits.operations.isEmpty else { return [] }
-    let returnsWrittenValues =
-      workload == nil && [.register, .casRegister, .versioned, .kv, .queue, .stack].contains(type)
-      && !seen.contains(.append)
-    return MarkFinder(self, returnsWrittenValues: returnsWrittenValues).marks.filter { mark in
+    let returnsWrittenValues = hasRegisters(type) || workload == nil && [.queue, .stack].contains(type)
+    let marks = MarkFinder(self, returnsWrittenValues: returnsWrittenValues).marks.filter { mark in
       type != .versioned || FieldName.leaf(mark.field).words != ["version"]
         || options.layout.field(for: .version) != nil
     }
+    return marks + marksOfMissingReplies().filter { new in !marks.contains { $0.rules == new.rules } }
+  }
+
+  /// Call this before the operations are settled.
+  func repeatedTokens(for type: ObjectType) -> [RepeatedToken] {
+    guard hasRegisters(type), !traits.operations.isEmpty else { return [] }
+    return RepeatedTokenFinder(self).tokens.filter { type != .versioned || $0.field != "version" }
+  }
+
+  private func hasRegisters(_ type: ObjectType) -> Bool {
+    workload == nil && [.register, .casRegister, .versioned, .kv].contains(type) && !seen.contains(.append)
   }
 }

@@ -14,6 +14,8 @@ struct MarkFinder {
   /// `answered` counts the queries that have returned a value, or the writes whose value was read.
   private var counts: [Cell: (all: Int, answered: Int)] = [:]
   private var totals: [(all: Int, answered: Int)]
+  /// The counts among the updates that the store has refused.
+  private var refusals: [Cell: Int] = [:]
   /// The functions that have been used with a condition.
   private var conditional: Set<Int32> = []
   /// The results that no update has written, and that may be error messages, with the functions that returned them.
@@ -33,7 +35,11 @@ struct MarkFinder {
     for (index, operation) in traits.operations.enumerated() {
       let isTransaction = !builder.transactions.isEmpty
       let span = isTransaction ? builder.transactions[index].span : builder.operations[index].span
-      guard span.outcome == .ok, !refused.contains(index) else { continue }
+      guard span.outcome == .ok else { continue }
+      guard !refused.contains(index) else {
+        countRefusal(operation)
+        continue
+      }
 
       let isStray = !isTransaction && unwritten.contains(builder.operations[index].result)
       if isStray { strays[builder.operations[index].result, default: []].insert(operation.function) }
@@ -70,6 +76,13 @@ struct MarkFinder {
     if let column = traits.replyColumn, operation.reply != UnexplainedValues.none { add(column, operation.reply) }
   }
 
+  private mutating func countRefusal(_ operation: OperationTraits.Operation) {
+    let traits = traits
+    traits.forEachEntry(of: operation) {
+      refusals[Cell(column: $0.column, function: operation.function, text: $0.text), default: 0] += 1
+    }
+  }
+
   /// A result is odd if an update got the same reply, or if it looks like a message and the written values do not.
   private mutating func findOddResults(among strays: [Int32: Set<Int32>], _ names: Names, unwritten: Set<Int32>) {
     guard !strays.isEmpty else { return }
@@ -98,6 +111,9 @@ struct MarkFinder {
   var marks: [Mark] {
     let cells = Dictionary(grouping: counts, by: \.key.column)
     var marks = cells.keys.sorted().flatMap { self.marks(in: $0, cells[$0]!) }
+    for (column, refused) in Dictionary(grouping: refusals, by: \.key.column).sorted(by: { $0.key < $1.key }) {
+      marks += marksOfRefusals(in: column, refused, successes: cells[column] ?? [])
+    }
     guard !oddResults.isEmpty else { return marks }
 
     let field = options.layout.returnedField
@@ -162,6 +178,27 @@ struct MarkFinder {
       if field.isForErrors { mark.dismissal = mark.options(for: .ok) }
       return mark
     }
+  }
+
+  /// A client library that retries a request reports a refusal even if an earlier attempt has taken effect. A value
+  /// that no successful operation has, such as a number of retries, may say so.
+  private func marksOfRefusals(
+    in column: Int32, _ cells: [(key: Cell, value: Int)], successes: [(key: Cell, value: (all: Int, answered: Int))]
+  ) -> [Mark] {
+    let field = traits.values.columns[Int(column)]
+    let usual = Set(successes.map { traits.values.text($0.key.text, in: column) })
+    guard !field.isExplained, !field.isForErrors, usual.count <= 4 else { return [] }
+
+    let functions = Set(cells.map { traits.functions[Int($0.key.function)].name })
+    let marked = Set(cells.compactMap { traits.values.text($0.key.text, in: column) }).filter { text in
+      // A refusal leaves the fields of a reply blank.
+      let kind = ValueKind(text, options)
+      return !usual.contains(text) && kind != .error && !kind.isBlank
+        && functions.contains { options.outcomes.rule(for: text, in: field.name, function: $0) == nil }
+    }
+    guard !marked.isEmpty else { return [] }
+    let rules = Self.rules(field.name, nil, marked: Set(marked.map(Optional.some)), usual: usual)
+    return [Mark(field: field.name, rules: rules, dismissal: [.init("--ignore", field.name)], otherMeanings: [])]
   }
 
   private func mark(

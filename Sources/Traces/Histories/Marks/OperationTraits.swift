@@ -79,7 +79,7 @@ struct OperationTraits {
       let text = field == replyField ? reply.map(event.shown) : text(in: field, of: operations[index])
       return options.outcomes.rule(for: text, in: field, function: name)
     }
-    for rule in rules { uses[rule, default: 0] += 1 }
+    for rule in rules where rule.meaning != .ifAbsent || function?.returnsValue != true { uses[rule, default: 0] += 1 }
     // If rules for different fields disagree, the one that claims least wins.
     return OutcomeRule.Meaning.allCases.first { meaning in meaning != .ok && rules.contains { $0.meaning == meaning } }
   }
@@ -140,7 +140,7 @@ struct OperationTraits {
 
   /// Says how often each rule has applied, so that a misspelt one does not go unnoticed.
   var remarks: [String] {
-    options.outcomes.filter { $0.meaning != .ok && $0.meaning != .ifAbsent }.map {
+    options.outcomes.filter { $0.meaning != .ok }.map {
       "\($0.option) applies to \(counted(uses[$0] ?? 0, "operation"))."
     }
   }

@@ -26,6 +26,8 @@ final class UnexplainedValues {
   struct Entry {
     let column: Int32
     let text: Text
+    /// A hash of the value, which tells apart the values that share a pattern. It is 0 for a map.
+    let digest: UInt64
   }
 
   static let none: Int32 = -1
@@ -116,7 +118,7 @@ final class UnexplainedValues {
       field.use != .error || !columns[Int(column)].patterns.isEmpty
         || OutcomeWords.isNoError(item.shown(value), options)
     {
-      entries.append(Entry(column: column, text: intern(value, in: item, column)))
+      entries.append(Entry(column: column, text: intern(value, in: item, column), digest: Self.digest(value, item)))
     }
     guard field.isOpened, depth < Self.maxDepth else { return }
     addMembers(of: value, in: item, field, depth: depth + 1)
@@ -130,6 +132,15 @@ final class UnexplainedValues {
       else { continue }
       add(element, in: item, extra, depth: depth + 1)
     }
+  }
+
+  /// FNV-1a, because Swift's own hashes differ between runs.
+  private static func digest(_ value: EventText.Value, _ item: EventText) -> UInt64 {
+    func hash(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
+      bytes.reduce(0xcbf2_9ce4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
+    }
+    guard item.isComposite(value) else { return hash(item.text(value)) }
+    return item.kind(value) == .object ? 0 : Array(item.shown(value).utf8).withUnsafeBytes(hash)
   }
 
   func intern(_ value: EventText.Value, in item: EventText, _ column: Int32) -> Text {

@@ -93,7 +93,20 @@ struct SequentialCheck {
       let found = search(among: indices, requiring: Set(some), maxVisits: 20_000, isStopped: isStopped)
       return found == .stopped ? nil : found == .impossible
     }
-    return Violation(core: least.core, summary: Self.summary + least.caveat)
+    let core = objects.type == .versioned ? Set(least.core + sources(of: least.core)).sorted() : least.core
+    return Violation(core: core, summary: Self.summary + least.caveat)
+  }
+
+  /// The conditional puts whose values some operations have read. A read can be impossible by itself, because the
+  /// condition of its put can never be true.
+  private func sources(of core: [Int]) -> [Int] {
+    core.prefix(20).compactMap { index in
+      let read = objects.operations[index]
+      guard Names.isValue(read.result) else { return nil }
+      return objects.operations.firstIndex {
+        $0.key == read.key && $0.call.writtenValue == read.result && $0.condition != nil
+      }
+    }
   }
 
   /// By default, the search orders all operations, and requires those that succeeded.

@@ -51,8 +51,8 @@ extension HistoryGap {
     let isShort = distinct.count <= 10 && distinct.allSatisfy { $0.count <= 100 }
     self.init(
       "the verdict depends on the meaning of the \(distinct.count == 1 ? "error" : "errors") \(enumerated(listed)); "
-        + "pass --error TEXT=absent for a missing key, TEXT=mismatch for a failed condition, or TEXT=info if the "
-        + "store gave no answer",
+        + "pass --error TEXT=absent for a missing key, TEXT=mismatch for a failed condition, TEXT=fail if the "
+        + "request had no effect, or TEXT=info if the store gave no answer",
       acceptedBy: isShort ? distinct.map { Option("--error", "\($0)=info") } : [Kind.unknownErrors.option])
   }
 }

@@ -105,6 +105,7 @@ extension HistoryBuilder {
       throw LogError("--versions: the history has no condition on a version; pass --type versioned", file: file)
     }
 
+    VersionSpellings(conditions.versions).unify(in: &operations)
     if Self.replaceTombstones(in: &operations, conditions.versions) {
       history.gaps.note(
         "an update was refused whose condition is the version of a deleted key, and such versions are not tracked; "
@@ -118,6 +119,7 @@ extension HistoryBuilder {
       throw LogError("--versions: some versions are not integers; pass --versions opaque", file: file)
     }
     history.versions = versions
+    guard versions.names.count > 0 else { return }
     let meanings = versions.reading.meanings.filter { $0.value != .version }.map { id, meaning in
       " The condition \(versions.names[id].isEmpty ? "\"\"" : versions.names[id]) means "
         + (meaning == .absent ? "that the key is missing." : "any version.")

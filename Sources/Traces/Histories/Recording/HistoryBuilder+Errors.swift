@@ -95,10 +95,12 @@ extension HistoryBuilder {
       answers.add(.truth(false), to: function, at: index)
     }
 
-    if !hasRemarkedOnErrors {
+    // A meaning that `--outcome` has given is no error in the file.
+    if !hasRemarkedOnErrors, json != "\"\(meaning.rawValue)\"" {
       hasRemarkedOnErrors = true
+      let shown = json.count > 60 ? json.prefix(58) + "…" + json.suffix(1) : json[...]
       remarks.append(
-        "Errors such as \(json.prefix(60)) are treated as results from the store, and are checked. See --error.")
+        "Errors such as \(shown) are treated as results from the store, and are checked. See --error.")
     }
   }
 

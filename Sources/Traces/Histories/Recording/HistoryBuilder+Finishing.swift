@@ -8,6 +8,7 @@ extension HistoryBuilder {
     let type = try workload == nil ? inferredType() : .register
     if workload == nil { unused.forgetConditions(withVersions: type == .versioned) }
     let marks = marks(for: type)
+    let repeatedTokens = repeatedTokens(for: type)
     // Go writes "" for a missing value.
     let hasNames = names.count > 1 || names.count == 1 && (type != .kv || !names[0].isEmpty)
     let lacksValues = workload == nil && type != .mutex && type != .bank && transactions.isEmpty && !hasNames
@@ -39,6 +40,7 @@ extension HistoryBuilder {
     history.workload = workload
     history.calls = calls
     history.marks = marks
+    history.repeatedTokens = repeatedTokens
     history.kafkaSteps = kafka.steps
     history.hasRealTime = hasEvents
     history.hasBeginnings = firstCompletion == nil

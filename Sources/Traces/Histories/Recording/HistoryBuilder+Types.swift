@@ -66,9 +66,14 @@ extension HistoryBuilder {
     }
     guard let function else {
       let mapping = HistoryGap.Option("--function", "\(shown)=\(Function.guess(for: shown).name)")
+      // Taking `create` or `setnx` for a plain write would hide lost updates.
+      let rule = options.layout.functionField.flatMap {
+        Function.guess(for: shown) == .write ? OutcomeRule(.ifAbsent, field: $0, pattern: shown) : nil
+      }
       throw error(
         "unknown operation \"\(shown)\"; map it to a known one, as in \(mapping), or pass "
-          + "\(HistoryGap.Option("--ignore", shown))", event.line)
+          + "\(HistoryGap.Option("--ignore", shown))"
+          + (rule.map { "; if it writes only to a missing key, pass \(mapping) \($0.option)" } ?? ""), event.line)
     }
     return function
   }

@@ -264,6 +264,8 @@ extension OperationRecords {
     if clientField == nil, clients.count == 0 {
       builder.remarks.append("The records have no client field, so each operation is treated as a separate process.")
     }
+    let hasVersions = builder.options.type == .versioned || records.contains(where: \.isConditional)
+    let unused = unused.subtracting(builder.options.outcomes.map(\.field) + (hasVersions ? ["version"] : []))
     if !unused.isEmpty {
       builder.remarks.append("Unused fields: \(unused.sorted().prefix(10).joined(separator: ", ")). See --field.")
     }

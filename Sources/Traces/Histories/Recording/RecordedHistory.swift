@@ -189,6 +189,7 @@ public struct RecordedHistory: Sendable {
   var divergence: (first: Int, second: Int)?
   var rivals: [Rival] = []
   var marks: [Mark] = []
+  var repeatedTokens: [RepeatedToken] = []
 
   /// The type as `--type` and the report name it.
   public var typeName: String { service?.rawValue ?? workload?.rawValue ?? type.rawValue }

@@ -34,7 +34,9 @@ struct VersionInference {
   /// Returns nil if the user has asked for numbers, but some version is not an integer.
   func versions() -> RecordedVersions? {
     var choices: [(id: Int32, meanings: [Meaning])] = []
-    for text in Set(Self.placeholders).union(options.meanings.keys).sorted() {
+    let words = (0..<Int32(names.count)).filter { !isLive[Int($0)] && numbers[Int($0)] == nil }.map { names[$0] }
+      .filter { OutcomeWords.isPlaceholder($0) || OutcomeWords.maySayNothing($0) }
+    for text in Set(Self.placeholders + words).union(options.meanings.keys).sorted() {
       guard let id = names.existingNumber(of: text), operations.contains(where: { $0.condition == .version(id) }) else {
         continue
       }
