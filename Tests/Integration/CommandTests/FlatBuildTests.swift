@@ -122,6 +122,27 @@ import Testing
       }
     }
 
+    /// The same for an action that lists its choices, which repeats single listings and effects.
+    struct Choices: Specification {
+      enum Branch: Enumeration { case loop, listed, effect, chosenArray }
+      var branch = Branch.loop
+      struct State: Variables { var load = [0, 0, 0, 0], items: Set = [1, 2, 3], picked = 0 }
+      func isDue(_ s: State) -> Bool { s.picked == 0 && s.load == [8, 7, 9, 6] }
+      func choices(_ s: State) -> [[Int]] {
+        guard isDue(s) else { return [] }
+        return branch == .listed ? [[s.items.first!]] : branch == .chosenArray ? [s.items.map { $0 + 1 }] : [[1]]
+      }
+      var actions: Actions<State> {
+        Action("Accept", for: 0..<4) { s, q in s.picked == 0 && s.load[q] < 9 } then: { s, q in s.load[q] += 1 }
+        Action("Pick", each: { s in choices(s) }) { s, choice in
+          s.picked = choice[0]
+          for item in s.items { s.picked = branch == .effect ? item : s.picked + item }
+        }
+      }
+      func mayStop(_ s: State) -> Bool { true }
+      static var models: Models { for branch in Branch.allCases { Model("\(branch)", Choices(branch: branch)) } }
+    }
+
     """#
 
   private static let compiled: Task<Void, any Error> = Task {
@@ -179,7 +200,8 @@ import Testing
   @Test(
     arguments: [
       ("sum", nil), ("anyIdentity", nil), ("first", "iteration order"), ("stored", "iteration order"),
-      ("tie", "iteration order"), ("identity", "not symmetric"),
+      ("tie", "iteration order"), ("identity", "not symmetric"), ("loop", nil), ("listed", "iteration order"),
+      ("effect", "iteration order"), ("chosenArray", "iteration order"),
     ], ["always", "never"])
   func aRareBranchOfAFrequentActionIsTested(branch: (model: String, error: String?), build: String) async throws {
     try await Self.compiled.value

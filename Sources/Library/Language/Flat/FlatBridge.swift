@@ -116,7 +116,7 @@ struct FlatBridge {
     }
 
     return { image, successors in
-      // An action that lists its choices would list them again for each single instance.
+      // An action that lists its choices would list them again for each instance. It repeats single effects itself.
       guard !action.listsChoices, successors.instances.count > 1, FlatOrders.current.pointee.largest > 2 else {
         return FlatOrders.confirm { isSame(image, successors, round: $0) }
       }

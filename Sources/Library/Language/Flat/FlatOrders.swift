@@ -39,19 +39,48 @@ enum FlatOrders {
     }
   }
 
-  /// Forgets that the listing of an action's choices has seen an order, if it has the same result in each round. That
-  /// saves repeating the guards and the effects.
+  // MARK: Parts of an evaluation
+
+  /// Starts a record of its own for the listing of an action's choices, or for one effect. Repeating only that part saves
+  /// repeating the whole action. Returns the record so far, or nil if the whole action is repeated anyway.
+  @inlinable @inline(__always)
+  static func beginPart(if isFlat: Bool) -> ce_order? {
+    guard isFlat, case let outer = current.pointee, outer.round == 0, !outer.isSeen else { return nil }
+    current.pointee.walks = 0
+    current.pointee.largest = 0
+    current.pointee.dictionary = nil
+    return outer
+  }
+
+  /// - Parameter excusing: Is called if the part has seen an order.
+  @inlinable @inline(__always)
+  static func endPart(of outer: ce_order?, excusing: () -> Void) {
+    guard let outer else { return }
+    if hasSeenOrder { excusing() }
+    current.pointee.walks &+= outer.walks
+    current.pointee.largest = max(current.pointee.largest, outer.largest)
+  }
+
+  /// Forgets that a part has seen an order, if it has the same result in each round.
   @usableFromInline @inline(never)
-  static func excuse(_ choices: @autoclosure () -> [UInt64], relisting: () -> [UInt64]) {
-    guard current.pointee.round == 0 else { return }
+  static func excuse(_ result: @autoclosure () -> [UInt64], repeating: () -> [UInt64]) {
+    let expected = result()
     var seen = current.pointee
-    let rounds = rounds
-    let expected = choices()
     seen.isSeen = rounds.contains { round in
       begin(round: round)
-      return relisting() != expected
+      return repeating() != expected
     }
     current.pointee = seen
+  }
+
+  /// Whether a value has an array whose order is that of a set or a dictionary.
+  @usableFromInline @inline(never)
+  static func seesOrder(in value: UnsafeRawPointer, _ type: Any.Type) -> Bool {
+    let earlier = current.pointee
+    defer { current.pointee = earlier }
+    current.pointee.isSeen = false
+    _ = sortedImages(of: value, count: 1, type)
+    return hasSeenOrder
   }
 
   @usableFromInline

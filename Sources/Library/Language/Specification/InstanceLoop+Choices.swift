@@ -69,9 +69,9 @@ extension InstanceLoop {
     var ordinals: [Int] = []
     var enabled: [Elements.Element] = []
     for owner in 0..<owners {
-      let hadSeenOrder = isFlat && FlatOrders.hasSeenOrder
+      let outer = FlatOrders.beginPart(if: isFlat)
       let all = elements(state, owner)
-      if isFlat && !hadSeenOrder && FlatOrders.hasSeenOrder {
+      FlatOrders.endPart(of: outer) {
         FlatOrders.excuse(sortedImages(of: all)) { sortedImages(of: elements(state, owner)) }
       }
 
@@ -104,8 +104,33 @@ extension InstanceLoop {
         let ordinal = ordinals[index]
         return explore(
           source, buffer, ordinal, ordinal &+ 1, count: .max, isEnabled: { _, _ in true },
-          effect: { s, old, _ in effect(s, old, ordinal % owners, enabled[index]) })
+          effect: { s, old, _ in
+            let outer = FlatOrders.beginPart(if: isFlat)
+            effect(s, old, ordinal % owners, enabled[index])
+            FlatOrders.endPart(of: outer) {
+              excuseEffect(from: old, to: s, choice: enabled[index]) {
+                effect($0, old, ordinal % owners, enabled[index])
+              }
+            }
+          })
       }
+  }
+}
+
+/// Repeats the effect of one instance in other orders.
+@inlinable @inline(never)
+func excuseEffect<State, Choice>(
+  from source: UnsafePointer<State>, to successor: UnsafePointer<State>, choice: Choice,
+  _ effect: (UnsafeMutablePointer<State>) -> Void
+) {
+  // An array in the choice may have the order of a set, and only a new listing would change that.
+  guard !withUnsafePointer(to: choice, { FlatOrders.seesOrder(in: $0, Choice.self) }) else { return }
+  FlatOrders.excuse(sortedImages(of: successor, count: 1, State.self)) {
+    var state = source.pointee
+    return withUnsafeMutablePointer(to: &state) { copy in
+      effect(copy)
+      return sortedImages(of: copy, count: 1, State.self)
+    }
   }
 }
 
