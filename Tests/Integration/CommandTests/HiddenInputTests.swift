@@ -80,6 +80,7 @@ import Testing
 
   static let harmless: [Use] = [
     Use(name: "Sorted", constants: "var order = Array(Set(0..<8))", code: "s.isBad = Set(order).sorted()[0] != 0"),
+    Use(name: "Filled", code: "var now = timespec(); clock_gettime(CLOCK_REALTIME, &now); print(now.tv_sec)"),
     Use(name: "Root", code: "s.count += Int(Double(s.count).squareRoot() + pow(2, log(1.0)))"),
     Use(name: "Sum", code: "for item in s.items { s.count += item }"),
     Use(name: "Printed", code: #"print("at \(Date()), \(Int.random(in: 0...9)), \(s.count.hashValue)")"#),

@@ -40,6 +40,13 @@ extension CodeFunction {
     "unchecked_inplace_enum_data_addr", "unchecked_ref_cast", "unchecked_take_enum_data_addr", "vector_base_addr",
   ]
 
+  /// The value that a `load` gets from a temporary, if that is written once and otherwise only read.
+  func valueStored(for load: CodeInstruction) -> Int? {
+    guard load.opcode == "load", definition(of: load.operands[0])?.opcode == "alloc_stack" else { return nil }
+    let others = users(of: load.operands[0]).filter { !$0.isBookkeeping && $0.opcode != "load" }
+    return others.count == 1 && others[0].opcode == "store" ? others[0].operands[0] : nil
+  }
+
   func callee(_ value: Int) -> Callee {
     guard let instruction = definition(of: value) else { return Callee() }
     switch instruction.opcode {

@@ -177,6 +177,7 @@ final class Influence {
   /// A C function may return its result through a pointer, which may be nil or wrapped in an optional.
   private func write(throughPointer value: Int, in function: CodeFunction) {
     guard let definition = function.definition(of: value) else { return matters = true }
+    if let stored = function.valueStored(for: definition) { return write(throughPointer: stored, in: function) }
     if definition.opcode == "address_to_pointer" { return write(to: definition.operands[0], in: function) }
     guard ["enum", "struct", "integer_literal", "mark_dependence"].contains(definition.opcode) else {
       return matters = true
