@@ -61,7 +61,7 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     name: .customLong("function"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Map a function name in the file to a known function, as in upsert=write.", valueName: "name=function"))
+      "Map a function name in the file to a known function, as in upsert=write or create=write-if-absent.", valueName: "name=function"))
   var functions: [String] = []
 
   @Option(
@@ -162,7 +162,7 @@ struct HistoryReadingOptions: ParsableArguments {
       throw ValidationError("--ignore-reply \(name): unknown function; use a name such as add or remove")
     }
 
-    let known = ReadingOptions.functionNames
+    let known = ReadingOptions.functionNames + ReadingOptions.creationNames.keys.sorted()
     for text in functions where Self.halves(text).map({ object != nil || known.contains($0.right) }) != true {
       throw ValidationError(
         "--function \(text): write NAME=FUNCTION, where FUNCTION is one of \(known.joined(separator: ", "))")
@@ -178,7 +178,7 @@ struct HistoryReadingOptions: ParsableArguments {
     options.timeUnit = timeUnit
     options.keys = keys.flatMap { ReadingOptions.Keys(rawValue: $0) }
     for (role, name) in fields.compactMap(Self.halves) { options.setField(role, to: name) }
-    for (name, function) in functions.compactMap(Self.halves) { options.functions[name] = function }
+    for (name, function) in functions.compactMap(Self.halves) { options.setFunction(name, to: function) }
     options.ignored = Set(ignored.map { Self.name($0[...]) })
     options.allowsNegativeBalances = negativeBalances
     options.acknowledged = Set(acknowledged)

@@ -1,5 +1,20 @@
 // Recognises events that are nested in another way than the reader expects.
 extension EventText {
+  /// The value at a path such as `metadata.version` or `items.0`. The name of a field may itself have dots.
+  func value(at path: Substring, in parent: Value) -> Value? {
+    func follow(_ name: String, _ value: Value) -> Value? {
+      if path == name { return value }
+      return path.hasPrefix("\(name).") ? self.value(at: path.dropFirst(name.count + 1), in: value) : nil
+    }
+    for (name, value) in members(parent) {
+      if let found = follow(shown(name), value) { return found }
+    }
+    for (position, element) in elements(parent).enumerated() {
+      if let found = follow(String(position), element) { return found }
+    }
+    return nil
+  }
+
   /// The list of records or events in a document such as `{"seed": 1, "operations": […]}`, if it has exactly one.
   func wrappedItems(_ shape: EventShape, _ options: ReadingOptions) -> Value? {
     func namesFunction(_ map: Value, depth: Int) -> Bool {

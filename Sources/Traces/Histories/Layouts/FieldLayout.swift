@@ -103,7 +103,7 @@ extension ReadingOptions {
   /// The options that `apply(_:)` knows.
   static let choices: Set<String> = [
     "--field", "--function", "--ignore", "--ignore-reply", "--cells", "--keys", "--time-unit", "--type", "--error",
-    "--outcome", "--versions",
+    "--outcome", "--versions", "--allow",
   ]
 
   /// Whether the value has the form that the option requires.
@@ -111,6 +111,7 @@ extension ReadingOptions {
     switch option.name {
     case "--field", "--function", "--error": option.value.contains("=")
     case "--outcome": OutcomeRule(option.value) != nil
+    case "--allow": HistoryGap.Kind(rawValue: option.value) != nil
     case "--cells": Cells(rawValue: option.value) != nil
     case "--keys": Keys(rawValue: option.value) != nil
     case "--time-unit": TimeUnit(rawValue: option.value) != nil
@@ -126,8 +127,11 @@ extension ReadingOptions {
     case "--field": setField(parts[0], to: parts[1])
     case "--ignore": ignored.insert(option.value)
     case "--ignore-reply": acknowledged.insert(option.value)
-    case "--versions": _ = versions.add(option.value)
-    case "--function": functions[parts[0]] = parts[1]
+    case "--allow": allowedGaps.insert(HistoryGap.Kind(rawValue: option.value)!)
+    case "--versions":
+      if parts.count == 1 { versions.kind = nil }
+      _ = versions.add(option.value)
+    case "--function": setFunction(parts[0], to: parts[1])
     case "--outcome": outcomes.append(OutcomeRule(option.value)!)
     case "--type": type = RecordedHistory.ObjectType(rawValue: option.value)
     case "--cells": cells = Cells(rawValue: option.value)

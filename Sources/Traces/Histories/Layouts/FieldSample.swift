@@ -21,6 +21,9 @@ struct FieldSample {
   typealias Item = [String: Cell]
 
   private static var maxParts: Int { 8 }
+  /// How many fields or elements of a nested value are listed, and down to which level.
+  private static var maxInnerFields: Int { 24 }
+  private static var maxDepth: Int { 5 }
   private static var stretch: Int { 200 }
 
   /// The names of the top-level fields, and then those of the nested ones, in order of appearance.
@@ -28,6 +31,8 @@ struct FieldSample {
   private(set) var nestedNames: [String] = []
   /// The names of the elements of lists, such as `args.2`, without the first two.
   private(set) var elementNames: [String] = []
+  /// The names of all other values inside maps and lists, such as `response.metadata.version` or `reply.0`.
+  private(set) var deepNames: [String] = []
   private(set) var items: [Item] = []
   /// Whether some field holds the name of a built-in function.
   private(set) var hasKnownFunction: Bool = false
@@ -137,9 +142,32 @@ struct FieldSample {
         if register("\(name).\(inner)") { nestedNames.append("\(name).\(inner)") }
         item[part.type == .null ? Self.nullName("\(name).\(inner)") : "\(name).\(inner)"] = part
       }
+      // The lists of a standard history are long, and hold no fields.
+      if cell.type == .map || cell.type == .list && name != "value" {
+        addFields(inside: value, named: name, event, to: &item, depth: 2)
+      }
     }
     if !item.isEmpty { items.append(item) }
   }
+
+  private mutating func addFields(
+    inside parent: EventText.Value, named path: String, _ event: EventText, to item: inout Item, depth: Int
+  ) {
+    let fields = event.members(parent).prefix(Self.maxInnerFields).map { (event.shown($0.name), $0.value) }
+    let elements = event.elements(parent).prefix(Self.maxInnerFields).enumerated().map { (String($0), $1) }
+    for (inner, value) in Array(fields) + elements {
+      let name = "\(path).\(inner)"
+      guard deepNames.count < 256 || known.contains(name) else { continue }
+      if register(name) { deepNames.append(name) }
+      if event.kind(value) != .null, item[name] == nil { item[name] = Self.cell(value, event, depth: 1) }
+      if depth < Self.maxDepth, event.isComposite(value) {
+        addFields(inside: value, named: name, event, to: &item, depth: depth + 1)
+      }
+    }
+  }
+
+  /// Whether a name is that of a value inside a map or a list.
+  func isNested(_ name: String) -> Bool { known.contains(name) && !names.contains(name) }
 
   private static let plain: ReadingOptions = ReadingOptions()
 

@@ -40,7 +40,8 @@ struct ItemTranslator {
     let named = name.flatMap { options.function(named: Self.word($0, item)) }
     if let list = values[.arguments] { sortArguments(list, of: name.map(item.shown), named, item) }
     // A condition decides what an update's errors mean.
-    let function = appendCondition(of: named, item, traits) ? .cas : named
+    let isCreation = name.map { options.isCreation(Self.word($0, item)) } == true
+    let function = appendCondition(of: named, item, traits) || isCreation ? .cas : named
     let isVersion = layout.isConditionAlsoVersion && named?.returnsValue == true
     append("version", values[isVersion ? .ifVersion : .version], item)
 
@@ -83,14 +84,11 @@ struct ItemTranslator {
       case .role(let role):
         if !isNull || role == .ifVersion || role == .value && values[role] == nil { values[role] = value }
       case .parent(let parts, let own, let isKept):
-        for (inner, part) in item.members(value) {
-          for (wanted, role) in parts where wanted == item.shown(inner) && (role != .timeout || isSet(item.shown(part)))
-          {
-            if item.kind(part) != .null || role == .ifVersion { values[role] = part }
+        for (path, role) in parts {
+          guard let part = item.value(at: path[...], in: value), role != .timeout || isSet(item.shown(part)) else {
+            continue
           }
-        }
-        for (position, part) in item.elements(value).enumerated() where item.kind(part) != .null {
-          for (wanted, role) in parts where Int(wanted) == position { values[role] = part }
+          if item.kind(part) != .null || role == .ifVersion { values[role] = part }
         }
         if let own, !isNull { values[own] = value } else if isKept { copy(name, value, item) }
       }

@@ -4,6 +4,15 @@ extension LayoutInference {
 
   private var deletes: [Item] { calls.filter { function(of: $0) == .delete } }
 
+  /// The unused fields at any depth, including those in a reply.
+  private var unusedAtAnyDepth: [String] {
+    let wholes = used.subtracting([request, result].compactMap(\.self)).union(given.ignored)
+    return unused
+      + (sample.nestedNames + sample.deepNames).filter { name in
+        !used.contains(name) && !given.ignored.contains(name) && !wholes.contains { name.hasPrefix("\($0).") }
+      }
+  }
+
   /// The unused fields and the extra arguments that only writes and deletes have.
   private var fieldsOfWrites: [String] {
     let queries = items.filter { function(of: $0)?.returnsValue == true }
@@ -12,8 +21,8 @@ extension LayoutInference {
       layout.field(for: .arguments).map { name.hasPrefix("\($0).") } == true && !given.ignored.contains(name)
         && !used.contains(name)
     }
-    return (unused + unusedNested + extras).filter { name in
-      !cells(name, in: writes).isEmpty && cells(name, in: writes).allSatisfy(\.isScalar)
+    return (unusedAtAnyDepth + extras).filter { name in
+      !name.hasPrefix("\(result ?? "").") && !cells(name, in: writes).isEmpty && cells(name, in: writes).allSatisfy(\.isScalar)
         && cells(name, in: queries).allSatisfy { OutcomeWords.isPlaceholder($0.text) }
     }
   }
@@ -119,7 +128,7 @@ extension LayoutInference {
   // MARK: Versions
 
   private mutating func findVersions() {
-    let others = (unused + unusedNested).filter { !FieldName.leaf($0).isPlace && !FieldName.leaf($0).isProcess }
+    let others = unusedAtAnyDepth.filter { !FieldName.leaf($0).isPlace && !FieldName.leaf($0).isProcess }
     if let condition = layout.field(for: .ifVersion)
       ?? sample.spelling(of: "if-version").flatMap({ used.contains($0) ? $0 : nil })
     {

@@ -51,7 +51,7 @@ extension LayoutInference {
       // The reader handles a top-level name, which may be that of the results alone.
       let own = named(name) ?? nil
       argument = argument ?? (cells(own, in: updates).isEmpty ? standard("value") : own)
-      if let own, sample.nestedNames.contains(own) { lift(.value, from: own) } else if own != argument { result = own }
+      if let own, sample.isNested(own) { lift(.value, from: own) } else if own != argument { result = own }
       return used.formUnion([own, argument].compactMap(\.self))
     }
     guard argument == nil else { return }
@@ -262,7 +262,7 @@ extension LayoutInference {
       return lift(.key, from: parts[1])
     }
     defer { findScope() }
-    if case let name?? = named(given.fields[.key]), sample.nestedNames.contains(name), layout.field(for: .key) == nil {
+    if case let name?? = named(given.fields[.key]), sample.isNested(name), layout.field(for: .key) == nil {
       return lift(.key, from: name)
     }
     key = key ?? named(given.fields[.key]) ?? standard("key")

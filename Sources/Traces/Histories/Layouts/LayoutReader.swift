@@ -46,22 +46,32 @@ struct LayoutReader {
   }
 
   private func refusal(_ error: LogError) -> LogError {
-    // The refusal of an option says what to pass instead of it, and not in addition.
-    guard !error.reason.hasPrefix("--") else { return error }
-    // An update that returns false is no mistake if it has a condition.
-    let inference = try? LayoutInference(survey.sample, file: source.name, options: options)
-    if let condition = inference?.alternatives.first(where: { $0.addsConditions && tryReading($0.other) != nil }) {
-      var error = error
-      error.reason =
-        "\(error.reason.prefix { $0 != ";" }); if updates have conditions, pass \(Self.text(condition.other))"
-        + error.reason.drop { $0 != ";" }
-      return error
-    }
     // A mapping helps with a home-made layout, but not with a mistake in a standard one, or in an option.
+    let isAboutOption = error.reason.hasPrefix("--")
     let isHomeMade = !survey.sample.isStandard || error.reason.contains("--field") || error.reason.contains("--pattern")
-    return TriedAdvice.refusal(error, offersMapping: isHomeMade && !source.isMapped) { advice in
+    var refusal = TriedAdvice.refusal(error, offersMapping: isHomeMade && !isAboutOption && !source.isMapped) { advice in
       do throws(LogError) { _ = try read(adding: advice) } catch { return error }
       return nil
+    }
+
+    // An update that returns false is no mistake if it has a condition.
+    let inference = isAboutOption ? nil : try? LayoutInference(survey.sample, file: source.name, options: options)
+    if let condition = inference?.alternatives.first(where: { $0.addsConditions && tryReading($0.other) != nil }) {
+      refusal.reason =
+        "\(refusal.reason.prefix { $0 != ";" }); if updates have conditions, pass \(Self.text(condition.other))"
+        + refusal.reason.drop { $0 != ";" }
+    }
+    return refusal
+  }
+
+  /// Withdraws the options of a gap that would only lead to the same gap, or to a dead end.
+  private func tried(_ gap: HistoryGap) -> HistoryGap {
+    TriedAdvice.gap(gap, file: source.name) { advice in
+      guard !source.isStopped() else { return nil }
+      do throws(LogError) {
+        let remains = try read(adding: advice).history.gaps.contains { $0.reason == gap.reason }
+        return remains ? LogError(gap.reason, file: source.name) : nil
+      } catch { return error }
     }
   }
 
@@ -77,6 +87,7 @@ struct LayoutReader {
     var inference =
       if let known { known } else { try LayoutInference(survey.sample, file: source.name, options: given) }
     inference.options.outcomes = given.outcomes
+    if source.isMapped { try inference.requireMappedValues() }
     if source.isLog { inference.doubtNumbersInText() }
 
     var reader = HistoryReader(file: source.name, options: inference.options)
@@ -99,6 +110,11 @@ struct LayoutReader {
 
   private func historyWithRivals() throws(LogError) -> RecordedHistory {
     var (history, inference) = try read(adding: [])
+    for (index, gap) in history.gaps.enumerated() {
+      history.gaps[index] = tried(gap)
+      if history.damage.doubt == gap { history.damage.doubt = history.gaps[index] }
+    }
+
     // The fields that seem to be conditions or versions.
     var questions: [String: HistoryGap] = [:]
     for alternative in inference.alternatives.prefix(Self.maxAlternatives) {
@@ -118,6 +134,7 @@ struct LayoutReader {
     for token in history.repeatedTokens where questions[token.field] == nil {
       history.gaps.append(gap(for: token, inference))
     }
+    if let shared = history.sharedValues { addRival(for: shared, to: &history) }
     for mark in history.marks.prefix(Self.maxMarks) {
       addRivals(for: mark, inference, asking: questions[mark.field], to: &history)
     }
@@ -147,6 +164,14 @@ struct LayoutReader {
         + "is a lost update if that is their condition; \(isReadable ? "pass \(condition)" : TriedAdvice.mapping), "
         + "or pass \(dismissal) if it is irrelevant",
       acceptedBy: isReadable ? [] : [dismissal], readings: isReadable ? [[condition], [dismissal]] : [])
+  }
+
+  private func addRival(for shared: SharedValues, to history: inout RecordedHistory) {
+    guard let other = tryReading([shared.condition]) else { return }
+    let question =
+      "the verdict depends on whether \(shared.description), which every write has, is a condition; pass "
+      + "\(shared.condition) if \(Self.phrase(for: .ifAbsent)), or \(Self.text(shared.dismissal)) if it is irrelevant"
+    history.addRival(other, question, [[shared.condition], shared.dismissal], refutes: .holding)
   }
 
   /// - Parameter likelier: The question to ask first, if the field seems to have a role.

@@ -87,10 +87,10 @@ extension LayoutInference {
     if layout.hasRecords, let name = given.fields[.time], name != ReadingOptions.absent {
       throw refusal("time", name, "a record has a start and an end; write start=\(name) or end=\(name)")
     }
-    for field in [ReadingOptions.Field.process, .time] {
-      guard let name = given.fields[field], !sample.names.contains(name), sample.nestedNames.contains(name) else {
-        continue
-      }
+    for field in [ReadingOptions.Field.process, .time, .f] {
+      // The reader finds a function one level down, in the request.
+      guard let name = given.fields[field], sample.isNested(name), field != .f || !sample.nestedNames.contains(name)
+      else { continue }
       throw refusal(field.rawValue, name, "the field must not be nested; \(TriedAdvice.mapping)")
     }
   }

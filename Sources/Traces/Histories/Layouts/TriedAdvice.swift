@@ -1,11 +1,11 @@
 import DistCheckLogs
 
-/// Tries the options that a refusal recommends, as a user who pastes them would, and withdraws those that do not help.
+/// Tries the options that a refusal or a gap recommends, as a user who pastes them would, and withdraws those that do not help.
 enum TriedAdvice {
   typealias Option = HistoryGap.Option
 
   static let mapping: String = "describe the layout in Swift with --mapping (distcheck help HistoryMapping)"
-  private static let placeholders: [String] = ["NAME", "TEXT", "VALUE", "FUNCTION"]
+  private static let placeholders: [String] = ["NAME", "TEXT", "VALUE", "FUNCTION", "ROLE"]
 
   /// The number of readings that one suggestion may take, with the further options that it leads to.
   private static let maxAttempts: Int = 8
@@ -29,6 +29,23 @@ enum TriedAdvice {
     return refusal
   }
 
+  /// - Parameter attempt: Reads the history with further options, and returns an error if that fails or leaves the gap.
+  static func gap(_ gap: HistoryGap, file: String, attempt: ([Option]) -> LogError?) -> HistoryGap {
+    // The message names most of the options that accept the gap, and each attempt reads the whole file.
+    var results: [[Option]: LogError?] = [:]
+    func result(_ options: [Option]) -> LogError? {
+      if let known = results[options] { return known }
+      results[options] = .some(attempt(options))
+      return results[options]!
+    }
+    let error = LogError(gap.reason, file: file)
+    let reason = refusal(error, offersMapping: false, attempt: result).reason
+    let isAccepted = gap.options.isEmpty || result(gap.options) == nil
+    return HistoryGap(
+      reason == gap.reason ? reason : "\(reason); or \(mapping)", acceptedBy: isAccepted ? gap.options : [],
+      readings: gap.readings)
+  }
+
   /// Follows the advice from one refusal to the next. It leads further unless it comes to a dead end at once.
   private static func leadsFurther(_ first: [Option], than error: LogError, _ attempt: ([Option]) -> LogError?) -> Bool
   {
@@ -37,7 +54,7 @@ enum TriedAdvice {
     while reasons.count <= maxAttempts {
       guard let next = attempt(options) else { return true }
       guard reasons.insert(next.reason).inserted, !next.reason.hasPrefix("--") else { return false }
-      if let line = next.line, line > (error.line ?? 1) + 1 { return true }
+      if let line = next.line, let earlier = error.line, line > earlier + 1 { return true }
       // Only the user can fill in a name.
       guard let more = suggestions(in: next.reason).first else { return next.reason.contains("=NAME") }
       options += more

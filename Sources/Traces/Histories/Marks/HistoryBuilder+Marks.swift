@@ -58,7 +58,7 @@ extension HistoryBuilder {
     return RepeatedTokenFinder(self).tokens.filter { type != .versioned || $0.field != "version" }
   }
 
-  private func hasRegisters(_ type: ObjectType) -> Bool {
+  func hasRegisters(_ type: ObjectType) -> Bool {
     workload == nil && [.register, .casRegister, .versioned, .kv].contains(type) && !seen.contains(.append)
   }
 }

@@ -11,6 +11,7 @@ struct MarkFinder {
 
   private let traits: OperationTraits
   private let options: ReadingOptions
+  private let routine: RoutineValues
   /// `answered` counts the queries that have returned a value, or the writes whose value was read.
   private var counts: [Cell: (all: Int, answered: Int)] = [:]
   private var totals: [(all: Int, answered: Int)]
@@ -25,6 +26,7 @@ struct MarkFinder {
   init(_ builder: borrowing HistoryBuilder, returnsWrittenValues: Bool) {
     traits = builder.traits
     options = builder.options
+    routine = RoutineValues(builder)
     totals = traits.functions.map { _ in (0, 0) }
     let unwritten = returnsWrittenValues ? Self.unwrittenResults(builder.operations, builder.names) : []
     guard !traits.values.columns.isEmpty || !unwritten.isEmpty else { return }
@@ -170,14 +172,21 @@ struct MarkFinder {
     }
     if isReply, traits.repliesAreValues { harmless = texts.filter { ValueKind($0, options) != .error } }
 
-    let contrast = FieldContrast(
-      field.name, groups, answered: answered, isReply: isReply, harmless: Array(harmless), options)
-    return contrast.splits.map { split in
-      var mark = mark(field.name, zip(groups, split).map { ($0, $1) }, contrast, isReply: isReply)
-      // The errors in the field still count, so it cannot be ignored.
-      if field.isForErrors { mark.dismissal = mark.options(for: .ok) }
-      return mark
+    func marks(except harmless: [String?]) -> [Mark] {
+      let contrast = FieldContrast(field.name, groups, answered: answered, isReply: isReply, harmless: harmless, options)
+      return contrast.splits.map { split in
+        var mark = mark(field.name, zip(groups, split).map { ($0, $1) }, contrast, isReply: isReply)
+        // The errors in the field still count, so it cannot be ignored.
+        if field.isForErrors { mark.dismissal = mark.options(for: .ok) }
+        return mark
+      }
     }
+    let usual = routine.texts(in: column, options)
+    guard usual.count > 1 else { return marks(except: Array(harmless)) }
+    // Operations with an unknown outcome often take effect too, so one of two such values may still mark them.
+    var doubts = usual.count > 2 ? [] : marks(except: Array(harmless))
+    for index in doubts.indices { doubts[index].otherMeanings = [] }
+    return marks(except: harmless + usual) + doubts
   }
 
   /// A client library that retries a request reports a refusal even if an earlier attempt has taken effect. A value

@@ -31,7 +31,8 @@ enum ValueKind: Hashable {
   /// Whether a program may write such a value into a field that does not apply to the operation.
   var isBlank: Bool { [.null, .empty, .zero, .flag(false)].contains(self) }
 
-  /// The text with `*` for each word that has a digit, so that `node n1` and `node n2` have the same shape.
+  /// The text with `*` for each word that has a digit, and for a single letter after a hyphen. So `node n1` and
+  /// `node n2` have the same shape, and so have `db-a` and `db-b`.
   static func shape(of text: some Collection<UInt8>) -> [UInt8] {
     var shape: [UInt8] = []
     var wordStart = 0
@@ -43,7 +44,8 @@ enum ValueKind: Hashable {
         shape.append(byte)
         continue
       }
-      if hasDigit { shape.replaceSubrange(wordStart..., with: [UInt8(ascii: "*")]) }
+      let isLetter = shape.count == wordStart + 1 && wordStart > 1 && shape[wordStart - 1] == UInt8(ascii: "-")
+      if hasDigit || isLetter { shape.replaceSubrange(wordStart..., with: [UInt8(ascii: "*")]) }
       shape.append(byte)
       wordStart = shape.count
       hasDigit = false

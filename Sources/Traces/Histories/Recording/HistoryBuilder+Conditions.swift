@@ -6,7 +6,7 @@ extension HistoryBuilder {
     var versions: Names = Names()
     /// The value that each put or delete expects, by the index of the operation.
     var values: [Int: Int32] = [:]
-    var hasRemarkedOnRefusals: Bool = false
+    var hasRefusalWithoutCondition: Bool = false
   }
 
   /// The function that decides what an operation's replies and errors mean. For any conditional update, it is `cas`.
@@ -19,7 +19,8 @@ extension HistoryBuilder {
   mutating func takeCondition(_ function: Function, _ index: Int, _ event: Event, _ fields: EventFields)
     throws(LogError)
   {
-    guard fields.hasCondition(in: event), workload == nil, !function.returnsValue else { return }
+    let isCreation = fields.f.map { options.isCreation(event.shown($0)) } == true
+    guard isCreation || fields.hasCondition(in: event), workload == nil, !function.returnsValue else { return }
     guard [.put, .write, .delete, .cas].contains(function) else {
       throw error(
         "this \(function.name) has a condition, but only put, write, delete and cas can have one; "
@@ -31,7 +32,9 @@ extension HistoryBuilder {
       conditions.values[index] = try number(event, value, operations[index].key)
     }
     guard operations[index].condition == nil else { return }
-    if let flag = fields.ifAbsent, event.truth(flag) != false {
+    if isCreation {
+      operations[index].condition = .absent
+    } else if let flag = fields.ifAbsent, event.truth(flag) != false {
       guard event.truth(flag) == true || event.isText(flag, "*") else {
         throw error("if-absent must be true or false, not \(event.shown(flag).prefix(60))", event.line)
       }
@@ -68,8 +71,8 @@ extension HistoryBuilder {
   /// Handles an update that the store refused, although the file does not say what its condition was.
   mutating func takeRefusalWithoutCondition(_ index: Int) {
     operations[index].span.outcome = .failed
-    guard !conditions.hasRemarkedOnRefusals else { return }
-    conditions.hasRemarkedOnRefusals = true
+    guard !conditions.hasRefusalWithoutCondition else { return }
+    conditions.hasRefusalWithoutCondition = true
     remarks.append(
       "The update in line \(line(of: index)) was refused, but has no recorded condition. Such updates count as failed.")
   }

@@ -9,6 +9,7 @@ extension HistoryBuilder {
     if workload == nil { unused.forgetConditions(withVersions: type == .versioned) }
     let marks = marks(for: type)
     let repeatedTokens = repeatedTokens(for: type)
+    let sharedValues = hasRegisters(type) && !traits.operations.isEmpty ? SharedValues(self) : nil
     // Go writes "" for a missing value.
     let hasNames = names.count > 1 || names.count == 1 && (type != .kv || !names[0].isEmpty)
     let lacksValues = workload == nil && type != .mutex && type != .bank && transactions.isEmpty && !hasNames
@@ -41,6 +42,7 @@ extension HistoryBuilder {
     history.calls = calls
     history.marks = marks
     history.repeatedTokens = repeatedTokens
+    history.sharedValues = sharedValues
     history.kafkaSteps = kafka.steps
     history.hasRealTime = hasEvents
     history.hasBeginnings = firstCompletion == nil

@@ -177,10 +177,12 @@ extension HistoryBuilder {
         .push(let value) where names.text(of: value) == "false":
         break
       default:
+        func option(_ meaning: OutcomeRule.Meaning) -> HistoryGap.Option {
+          OutcomeRule(meaning, function: "\(function.name)", field: options.layout.replyField, pattern: "false").option
+        }
         throw error(
-          "this \(function.name) has type ok but returned false; if it had no effect, record it with type fail, "
-            + "or pass \(OutcomeRule(.fail, function: "\(function.name)", field: options.layout.replyField, pattern: "false").option)",
-          event.line)
+          "this \(function.name) has type ok but returned false; if it may have taken effect, pass \(option(.info)); "
+            + "if it had no effect, record it with type fail, or pass \(option(.fail))", event.line)
       }
     } else if call == .write(Names.none), event.kind(reply) != .null,
       !["ok", "true"].contains(event.shown(reply).lowercased())

@@ -65,17 +65,21 @@ extension HistoryBuilder {
         event.line)
     }
     guard let function else {
-      let mapping = HistoryGap.Option("--function", "\(shown)=\(Function.guess(for: shown).name)")
-      // Taking `create` or `setnx` for a plain write would hide lost updates.
-      let rule = options.layout.functionField.flatMap {
-        Function.guess(for: shown) == .write ? OutcomeRule(.ifAbsent, field: $0, pattern: shown) : nil
-      }
-      throw error(
-        "unknown operation \"\(shown)\"; map it to a known one, as in \(mapping), or pass "
-          + "\(HistoryGap.Option("--ignore", shown))"
-          + (rule.map { "; if it writes only to a missing key, pass \(mapping) \($0.option)" } ?? ""), event.line)
+      throw error("unknown operation \"\(shown)\"; \(Self.advice(onFunction: shown))", event.line)
     }
     return function
+  }
+
+  private static func advice(onFunction name: String) -> String {
+    func option(_ meaning: String) -> HistoryGap.Option { .init("--function", "\(name)=\(meaning)") }
+    let guess = Function.guess(for: name)
+    // Taking `create` or `setnx` for a plain write would hide lost updates, so neither reading is the default.
+    let readings =
+      guess == .write
+      ? "if it writes only to a missing key, pass \(option("write-if-absent")); "
+        + "if it also overwrites a value, pass \(option("write"))"
+      : "map it to a known one, as in \(option("\(guess.name)"))"
+    return "\(readings); to skip it, pass \(HistoryGap.Option("--ignore", name))"
   }
 
   func renamed(_ name: Value, _ event: Event) -> Function? {

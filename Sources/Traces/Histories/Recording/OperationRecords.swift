@@ -159,6 +159,7 @@ struct OperationRecords {
     let hasCondition =
       fields.field(.ifVersion) != nil || fields.field(.ifValue) != nil
       || fields.field(.ifAbsent).map(fields.isFalse) == false
+      || builder.options.isCreation(functionNames[fields.name])
     if hasCondition, fields.function?.mayHaveCondition == true { fields.function = .cas }
   }
 
@@ -388,10 +389,10 @@ struct OperationRecords {
   }
 
   private mutating func storeConditions(of fields: RecordFields, in record: inout Record) {
+    record.isConditional = fields.function == .cas
     let version = fields.output[.version] ?? fields.record[.version]
     guard version != nil || fields.record.has(RecordLayout.conditions) || fields.input.has(RecordLayout.conditions)
     else { return }
-    record.isConditional = fields.function == .cas
 
     let map = values.open(.object)
     func store(_ name: StaticString, _ value: EventText.Value?) {

@@ -37,6 +37,8 @@ public struct ReadingOptions: Sendable {
   package var roles: [Role: String] = [:]
   /// Maps the function names in the file to those in ``functionNames``.
   public var functions: [String: String] = [:]
+  /// The names in the file, in lower case, of the functions that write only to a missing key.
+  var creations: Set<String> = []
   /// The functions and processes whose events are ignored, and the fields of replies that are ignored.
   public var ignored: Set<String> = []
   /// The functions whose replies are plain acknowledgements, and carry no result.
@@ -78,6 +80,20 @@ public struct ReadingOptions: Sendable {
     let isPlain = literal.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
     let escaped = literal.unicodeScalars.map { $0 == "'" ? #"'\''"# : String($0) }.joined()
     return "--initial " + (isPlain ? literal : "'\(escaped)'")
+  }
+
+  /// The meanings of `--function` that add a condition to a function.
+  package static let creationNames: [String: String] = ["write-if-absent": "write", "put-if-absent": "put"]
+
+  /// Applies `--function NAME=MEANING`. A user-defined type has its own meanings.
+  package mutating func setFunction(_ name: String, to meaning: String) {
+    let plain = workload == .object ? nil : Self.creationNames[meaning]
+    functions[name] = plain ?? meaning
+    if plain == nil { creations.remove(name.lowercased()) } else { creations.insert(name.lowercased()) }
+  }
+
+  func isCreation(_ name: @autoclosure () -> String) -> Bool {
+    !creations.isEmpty && creations.contains(name().lowercased())
   }
 
   func function(named name: String) -> Function? { Function(named: functions[name] ?? name) }

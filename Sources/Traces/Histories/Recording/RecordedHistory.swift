@@ -190,6 +190,7 @@ public struct RecordedHistory: Sendable {
   var rivals: [Rival] = []
   var marks: [Mark] = []
   var repeatedTokens: [RepeatedToken] = []
+  var sharedValues: SharedValues?
 
   /// The type as `--type` and the report name it.
   public var typeName: String { service?.rawValue ?? workload?.rawValue ?? type.rawValue }

@@ -82,7 +82,8 @@ struct UnusedResults {
       guard field.contradictsValue || !hasValues && (field.looksLikeResult || isOnlyInReads) else { continue }
       history.gaps.note(
         "the field \(name) seems to hold the result of the operation in line \(field.lines[0]), but is not checked; "
-          + "pass --field value=\(name) to check it, or --ignore \(name)", acceptedBy: .init("--ignore", name))
+          + "to check it, pass \(HistoryGap.Option("--field", "value=\(name)")); "
+          + "if it is irrelevant, pass \(HistoryGap.Option("--ignore", name))", acceptedBy: .init("--ignore", name))
       history.damage.doubtfulLines.formUnion(field.lines)
       history.damage.doubt = history.gaps.last
     }
