@@ -78,9 +78,86 @@ import Testing
 
   @Test func anUnknownFunctionMayRequireAnAbsentKey() throws {
     let steps = ["create x a", "create x b", "get x b"]
-    let options = "--function create=write --outcome if-absent:op=create"
-    #expect(#expect(throws: LogError.self) { try history(steps) }?.reason.contains(options) == true)
-    #expect(try answer(steps, options) == "violated")
+    let reason = #expect(throws: LogError.self) { try history(steps) }?.reason ?? ""
+    let verdicts = try TriedAdvice.suggestions(in: reason).prefix(2).map {
+      "\($0[0]): \(try answer(steps, "\($0[0])"))"
+    }
+    #expect(verdicts == ["--function create=write-if-absent: violated", "--function create=write: holds"])
+  }
+
+  @Test(arguments: ["'result': false", "'error': 'compare failed'", "'status': 412"])
+  func theRefusalOfACreationIsChecked(refusal: String) throws {
+    let option = "--function create=write-if-absent"
+    let steps = ["create x a", "get x a", "put x b", "create x c, \(refusal)", "get x b"]
+    #expect(try answer(steps, option) == "holds")
+    #expect(try answer(steps + ["create y d, \(refusal)"], option) == "violated")
+  }
+
+  @Test func aCreationNeedsNoNamedFields() throws {
+    var options = ReadingOptions()
+    options.setFunction("setnx", to: "write-if-absent")
+    let text = "0 :invoke :setnx 1\n0 :ok :setnx 1\n1 :invoke :setnx 2\n1 :ok :setnx 2"
+    #expect(try RecordedHistory(parsing: text, options: options).answer("linearizable") == "violated")
+  }
+
+  // MARK: Values that every write has
+
+  @Test(arguments: ["true", "false", "NX"]) func aFlagOnEveryWriteMayRequireAnAbsentKey(flag: String) throws {
+    let field = "'q': " + (flag == "NX" ? "'NX'" : flag)
+    let steps = ["put x a, \(field)", "put y b, \(field)", "get x a"]
+    #expect(try answer(steps) == "holds")
+    #expect(
+      try readings(steps + ["put x c, \(field)", "get x c"]) == [
+        "--outcome if-absent:q=\(flag): violated", "--ignore q: holds",
+      ])
+  }
+
+  @Test func aFlagIsHarmlessIfOverwritingIsNormal() throws {
+    func steps(failures: Int, _ ending: String) -> [String] {
+      (0..<20).map { "put k\($0 % 2) v\($0), 'q': true" } + (0..<failures).map { "put k0 w\($0), 'q': true, \(ending)" }
+        + ["get k0 v18"]
+    }
+    #expect(try answer(steps(failures: 0, "")) == "holds")
+    #expect(try answer(steps(failures: 2, "'status': 'fail'")) == "holds")
+    #expect(try answer(steps(failures: 20, "'status': 'fail'")) == "inconclusive")
+    #expect(try answer(steps(failures: 1, "'error': 'compare failed'")) == "inconclusive")
+  }
+
+  @Test func aFlagThatReadsHaveTooIsNoCondition() throws {
+    #expect(try answer(["put x a", "put x b", "get x b"].map { "\($0), 'q': true" }) == "holds")
+  }
+
+  @Test func clientsThatRaceToCreateAKeyDoNotMakeOverwritingNormal() throws {
+    let writes = (0..<8).map {
+      #"{"client": \#($0), "cmd": "SET", "args": ["x", "v\#($0)", "NX"], "start": 1, "end": 2}"#
+    }
+    let read = #"{"client": 0, "cmd": "GET", "args": ["x"], "reply": "v3", "start": 3, "end": 4}"#
+    let report = try RecordedHistory(parsing: (writes + [read]).joined(separator: "\n")).report("linearizable")
+    #expect(report.gaps.flatMap(\.readings).map { "\($0[0])" } == ["--outcome if-absent:args.2=NX", "--ignore args.2"])
+  }
+
+  // MARK: Nested fields
+
+  @Test func aRoleCanBeDeepInsideAReply() throws {
+    func steps(_ code: Int) -> [String] {
+      [
+        "put x a, 'r': {'m': {'c': 200}}", "put x b, 'r': {'m': {'c': \(code)}}",
+        "get x, 'r': {'m': {'c': 200}, 'items': [{'v': 'a'}]}",
+      ]
+    }
+    let options = "--field status=r.m.c --field result=r.items.0.v"
+    #expect(try answer(steps(503), options) == "holds")
+    #expect(try answer(steps(200), options) == "violated")
+  }
+
+  @Test func aVersionIsFoundAtAnyDepth() throws {
+    let steps = [
+      "put x a", "get x a, 'o': {'m': {'r': 't1'}}", "put x b, 'p': {'m': {'q': 't1'}}",
+      "get x b, 'o': {'m': {'r': 't2'}}",
+    ]
+    let option = "--field if-version=p.m.q --field version=o.m.r"
+    #expect(try readings(steps).first == "\(option): holds")
+    #expect(try readings(steps + ["put x c, 'p': {'m': {'q': 't1'}}"]).contains("\(option): violated"))
   }
 
   // MARK: Spellings

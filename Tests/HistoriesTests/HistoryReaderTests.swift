@@ -166,8 +166,8 @@ import Testing
     ),
     (
       ["invoke jump 1"],
-      "unknown operation \"jump\"; map it to a known one, as in --function jump=write, or pass --ignore jump; "
-        + "if it writes only to a missing key, pass --function jump=write --outcome if-absent:f=jump"
+      "unknown operation \"jump\"; if it writes only to a missing key, pass --function jump=write-if-absent; "
+        + "if it also overwrites a value, pass --function jump=write; to skip it, pass --ignore jump"
     ),
     (
       ["closed write 1"],

@@ -61,7 +61,8 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     name: .customLong("function"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Map a function name in the file to a known function, as in upsert=write or create=write-if-absent.", valueName: "name=function"))
+      "Map a function name in the file to a known function, as in upsert=write or create=write-if-absent.",
+      valueName: "name=function"))
   var functions: [String] = []
 
   @Option(

@@ -22,7 +22,8 @@ extension LayoutInference {
         && !used.contains(name)
     }
     return (unusedAtAnyDepth + extras).filter { name in
-      !name.hasPrefix("\(result ?? "").") && !cells(name, in: writes).isEmpty && cells(name, in: writes).allSatisfy(\.isScalar)
+      !name.hasPrefix("\(result ?? "").") && !cells(name, in: writes).isEmpty
+        && cells(name, in: writes).allSatisfy(\.isScalar)
         && cells(name, in: queries).allSatisfy { OutcomeWords.isPlaceholder($0.text) }
     }
   }

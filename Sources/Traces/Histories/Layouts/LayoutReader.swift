@@ -49,7 +49,8 @@ struct LayoutReader {
     // A mapping helps with a home-made layout, but not with a mistake in a standard one, or in an option.
     let isAboutOption = error.reason.hasPrefix("--")
     let isHomeMade = !survey.sample.isStandard || error.reason.contains("--field") || error.reason.contains("--pattern")
-    var refusal = TriedAdvice.refusal(error, offersMapping: isHomeMade && !isAboutOption && !source.isMapped) { advice in
+    var refusal = TriedAdvice.refusal(error, offersMapping: isHomeMade && !isAboutOption && !source.isMapped) {
+      advice in
       do throws(LogError) { _ = try read(adding: advice) } catch { return error }
       return nil
     }

@@ -16,6 +16,12 @@ extension ReadingOptions {
       }
       if let cells { try refuse("--cells \(cells)", "the file's format has no cells") }
     }
+    if let rule = outcomes.first, history.service == .etcd {
+      try refuse("\(rule.option)", "the outcomes in etcd's format are fixed")
+    }
+    if let rule = outcomes.first(where: { $0.meaning == .ifAbsent }), history.workload != nil || !hasFields {
+      try refuse("\(rule.option)", "no field of this history can hold a condition")
+    }
     if allowsNegativeBalances, history.type != .bank {
       try refuse("--negative-balances", "the history has the type \(history.typeName), and not bank")
     }

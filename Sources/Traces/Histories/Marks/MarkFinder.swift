@@ -173,7 +173,8 @@ struct MarkFinder {
     if isReply, traits.repliesAreValues { harmless = texts.filter { ValueKind($0, options) != .error } }
 
     func marks(except harmless: [String?]) -> [Mark] {
-      let contrast = FieldContrast(field.name, groups, answered: answered, isReply: isReply, harmless: harmless, options)
+      let contrast = FieldContrast(
+        field.name, groups, answered: answered, isReply: isReply, harmless: harmless, options)
       return contrast.splits.map { split in
         var mark = mark(field.name, zip(groups, split).map { ($0, $1) }, contrast, isReply: isReply)
         // The errors in the field still count, so it cannot be ignored.

@@ -12,6 +12,8 @@ struct RoutineValues {
   private var tallies: [Int32: [UnexplainedValues.Text: Tally]] = [:]
   /// The columns in which some operation has a value that was not known when it began.
   private var lateColumns: Set<Int32> = []
+  /// For a user-defined type, the values that go with one function only. They may be arguments that it does not get.
+  private var arguments: Set<KeyedValue> = []
 
   /// Takes O(unexplained values + accesses) time.
   init(_ builder: borrowing HistoryBuilder) {
@@ -19,6 +21,7 @@ struct RoutineValues {
     values = traits.values
     guard !values.columns.isEmpty, let confirmations = Self.confirmations(builder) else { return }
 
+    var functions: [KeyedValue: Set<Int32>] = [:]
     for (operation, isConfirmed) in zip(traits.operations, confirmations) {
       let early = operation.call == operation.completion ? [] : traits.values.entries(of: operation.call)
       traits.forEachEntry(of: operation) { entry in
@@ -27,13 +30,17 @@ struct RoutineValues {
         }
         tallies[entry.column, default: [:]][entry.text, default: (0, 0)].all += isConfirmed == nil ? 0 : 1
         if isConfirmed == true { tallies[entry.column]![entry.text]!.confirmed += 1 }
+        if builder.workload == .object {
+          functions[KeyedValue(entry.column, entry.text), default: []].insert(operation.function)
+        }
       }
     }
+    arguments = Set(functions.filter { $1.count == 1 }.keys)
   }
 
   /// The names and numbers that are known before the reply, or whose operations leave a trace about as often as others.
   func texts(in column: Int32, _ options: ReadingOptions) -> [String?] {
-    let own = tallies[column] ?? [:]
+    let own = (tallies[column] ?? [:]).filter { !arguments.contains(KeyedValue(column, $0.key)) }
     let total = own.values.reduce((all: 0, confirmed: 0)) { ($0.all + $1.all, $0.confirmed + $1.confirmed) }
     let routine = own.filter { _, tally in
       !lateColumns.contains(column)

@@ -248,7 +248,9 @@ final class UnexplainedValues {
     guard layout.hasRecords else { return parent === root && isFieldOfEvents(plain) ? .explained : .unexplained }
 
     // Only one of the fields that could name the function does so.
-    let ownRoles = RecordLayout.recordRoles & ~(layout.functionField == nil ? 0 : RecordLayout.Role.f.bit)
+    let ownRoles =
+      RecordLayout.recordRoles & ~(layout.functionField == nil ? 0 : RecordLayout.Role.f.bit)
+      & ~(options.workload == nil ? 0 : RecordLayout.conditions)
     let roles =
       parent === root
       ? ownRoles
@@ -261,7 +263,8 @@ final class UnexplainedValues {
 
   private func isFieldOfEvents(_ plain: String) -> Bool {
     let standard = plain == "final?" ? .final : ReadingOptions.Field(rawValue: plain)
-    return ["index", "ifversion", "ifabsent", "ifvalue"].contains(plain)
+    // A user-defined type does not get the conditions.
+    return plain == "index" || options.workload == nil && ["ifversion", "ifabsent", "ifvalue"].contains(plain)
       || standard.map { options.fields[$0] == nil } == true
       || options.fields.values.contains { RecordLayout.plain($0) == plain }
   }
