@@ -160,6 +160,31 @@ import Testing
     #expect(try readings(steps + ["put x c, 'p': {'m': {'q': 't1'}}"]).contains("\(option): violated"))
   }
 
+  @Test func aResultDeepInsideAReplyIsOffered() {
+    let steps = ["put x a, 'output': {'m': {'c': 1}}", "get x, 'output': {'m': {'c': 1}, 'item': {'v': 'a'}}"]
+    let reason = #expect(throws: LogError.self) { try history(steps) }?.reason ?? ""
+    #expect(TriedAdvice.suggestions(in: reason) == [[.init("--field", "result=output.item.v")]])
+  }
+
+  @Test func fieldsThatAreMissingTogetherNeedOneQuestion() throws {
+    let fields = "'s': {'a': 1, 'b': 2}"
+    let steps = ["put x a, \(fields)", "get x a, \(fields)", "put x b", "get x b, \(fields)"]
+    #expect(try history(steps).marks.count == 1)
+    #expect(try readings(steps).last == "--ignore s.a --ignore s.b: holds")
+  }
+
+  @Test func aFieldThatRepeatsTheKeyIsHarmless() throws {
+    let puts = ["x a", "x b", "y c", "x d"].map { "put \($0), 'm': {'q': '\($0.prefix(1))'}" }
+    #expect(try answer(puts + ["get y c", "get x d"]) == "holds")
+  }
+
+  @Test func aFieldCalledVersionMayBeTheCondition() throws {
+    let steps = [
+      "create x a", "get x a, 'version': 0", "put x b, 'version': 0", "get x b, 'version': 1", "put x c, 'version': 1",
+    ]
+    #expect(try readings(steps, "--function create=write-if-absent").first == "--field if-version=version: holds")
+  }
+
   // MARK: Spellings
 
   @Test func aStarRequiresAnAbsentKey() throws {

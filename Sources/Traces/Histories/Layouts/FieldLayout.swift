@@ -55,6 +55,8 @@ struct FieldLayout: Sendable {
   var functionNames: Set<String> = []
   /// The fields that a refusal suggests for a role.
   var candidates: [ReadingOptions.Field: String] = [:]
+  /// The field deep inside the reply in which reads have the values that were written.
+  var nestedResult: String?
   /// The choices that were made, in the form of `--field`, for the report.
   var choices: [String] = []
 

@@ -11,6 +11,17 @@ extension LayoutInference {
   /// The field in which reads have their results.
   var returned: String? { layout.readsValues ? argument : result ?? argument }
 
+  /// The first field deep inside the reply in which most reads have a value that was written.
+  var nestedResult: String? {
+    let names = sample.deepNames.filter { $0.hasPrefix("\(layout.replyField).") }
+    guard !names.isEmpty else { return nil }
+    let written = written
+    let reads = reads
+    return names.first { name in
+      2 * cells(name, in: reads).count { written.contains($0.text) } > cells(name, in: reads).count
+    }
+  }
+
   mutating func findValues() {
     findMessages()
     findArgument()

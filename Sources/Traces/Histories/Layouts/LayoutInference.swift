@@ -101,6 +101,7 @@ struct LayoutInference {
     layout.replyField = result ?? output ?? ownValue
     layout.returnedField = returned ?? layout.replyField
     layout.repliesHaveValues = !cells(sample.spelling(of: "\(layout.replyField).value"), in: reads).isEmpty
+    layout.nestedResult = nestedResult
     layout.functionNames = Set(cells(layout.functionField).map(\.text))
 
     let times = sample.names.filter {

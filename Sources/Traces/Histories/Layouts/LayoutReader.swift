@@ -128,7 +128,11 @@ struct LayoutReader {
         alternative.isLikelier ? [alternative.other, alternative.own] : [alternative.own, alternative.other]
       let choices = readings.map(Self.text).joined(separator: ", or ")
       let question = HistoryGap("the verdict depends on \(alternative.doubt); pass \(choices)", readings: readings)
-      history.addRival(other, question.reason, readings, refutes: alternative.addsConditions ? .holding : nil)
+      // A condition can explain a violation if it has been taken for the version that the store returned.
+      let isMistaken =
+        history.type == .versioned && alternative.field.map { FieldName.leaf($0).words == ["version"] } == true
+      let isStricter = alternative.addsConditions && !isMistaken
+      history.addRival(other, question.reason, readings, refutes: isStricter ? .holding : nil)
       for field in alternative.fieldsOfConditions where questions[field] == nil { questions[field] = question }
     }
 
@@ -136,6 +140,9 @@ struct LayoutReader {
       history.gaps.append(gap(for: token, inference))
     }
     if let shared = history.sharedValues { addRival(for: shared, to: &history) }
+    // Once a field has its role, the questions about the others may change.
+    history.marks =
+      history.marks.filter { questions[$0.field] != nil } + history.marks.filter { questions[$0.field] == nil }
     for mark in history.marks.prefix(Self.maxMarks) {
       addRivals(for: mark, inference, asking: questions[mark.field], to: &history)
     }

@@ -17,6 +17,10 @@ struct MarkFinder {
   private var totals: [(all: Int, answered: Int)]
   /// The counts among the updates that the store has refused.
   private var refusals: [Cell: Int] = [:]
+  /// For each field, a hash of the set of successful operations that have it.
+  private var presences: [Int32: UInt64] = [:]
+  /// The fields that do more than repeat the key, as the name in a request's metadata does.
+  private var unlikeKeys: Set<Int32> = []
   /// The functions that have been used with a condition.
   private var conditional: Set<Int32> = []
   /// The results that no update has written, and that may be error messages, with the functions that returned them.
@@ -47,6 +51,8 @@ struct MarkFinder {
       if isStray { strays[builder.operations[index].result, default: []].insert(operation.function) }
       let isRead = returnsWrittenValues && builder.operations[index].call.writtenValue.map(results.contains) == true
       count(operation, isAnswered: operation.isAnswered && !isStray || isRead)
+      let key = isTransaction ? HistoryBuilder.openKey : builder.operations[index].key
+      noteFields(of: index, key: key < 0 ? nil : builder.keys.text(of: key))
     }
     findOddResults(among: strays, builder.names, unwritten: unwritten)
   }
@@ -76,6 +82,17 @@ struct MarkFinder {
     let traits = traits
     traits.forEachEntry(of: operation) { if $0.text != UnexplainedValues.none { add($0.column, $0.text) } }
     if let column = traits.replyColumn, operation.reply != UnexplainedValues.none { add(column, operation.reply) }
+  }
+
+  private mutating func noteFields(of index: Int, key: @autoclosure () -> String?) {
+    let traits = traits
+    traits.forEachEntry(of: traits.operations[index]) { entry in
+      guard entry.text != UnexplainedValues.none else { return }
+      presences[entry.column] = ((presences[entry.column] ?? 0) ^ UInt64(index + 1)) &* 0x100_0000_01b3
+      if !unlikeKeys.contains(entry.column), traits.values.text(entry.text, in: entry.column) != key() {
+        unlikeKeys.insert(entry.column)
+      }
+    }
   }
 
   private mutating func countRefusal(_ operation: OperationTraits.Operation) {
@@ -112,7 +129,8 @@ struct MarkFinder {
 
   var marks: [Mark] {
     let cells = Dictionary(grouping: counts, by: \.key.column)
-    var marks = cells.keys.sorted().flatMap { self.marks(in: $0, cells[$0]!) }
+    var marks = merged(
+      cells.keys.sorted().flatMap { column in self.marks(in: column, cells[column]!).map { (column, $0) } })
     for (column, refused) in Dictionary(grouping: refusals, by: \.key.column).sorted(by: { $0.key < $1.key }) {
       marks += marksOfRefusals(in: column, refused, successes: cells[column] ?? [])
     }
@@ -132,6 +150,19 @@ struct MarkFinder {
       marks[index].dismissal += dismissal
     }
     return marks
+  }
+
+  /// Fields that are missing together, such as those of one map, need only one question.
+  private func merged(_ all: [(column: Int32, mark: Mark)]) -> [Mark] {
+    var kept: [(presence: UInt64?, mark: Mark)] = []
+    for (column, mark) in all {
+      let presence = mark.rules.allSatisfy { $0.pattern == OutcomeRule.null } ? presences[column] : nil
+      let twin = kept.firstIndex {
+        presence != nil && $0.presence == presence && $0.mark.rules.map(\.function) == mark.rules.map(\.function)
+      }
+      if let twin { kept[twin].mark.dismissal += mark.dismissal } else { kept.append((presence, mark)) }
+    }
+    return kept.map(\.mark)
   }
 
   /// The pattern must not match the values that were written, so a single word stays as it is.
@@ -170,6 +201,7 @@ struct MarkFinder {
     if field.hasColumnsInside, texts.isSubset(of: [nil, UnexplainedValues.map]) { return [] }
     var harmless = texts.filter { text in field.isForErrors && text.map { !OutcomeWords.isNoError($0, options) } == true
     }
+    if !isReply, !unlikeKeys.contains(column) { harmless = texts.subtracting([nil]) }
     if isReply, traits.repliesAreValues { harmless = texts.filter { ValueKind($0, options) != .error } }
 
     func marks(except harmless: [String?]) -> [Mark] {

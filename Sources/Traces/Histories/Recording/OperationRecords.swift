@@ -325,9 +325,12 @@ struct OperationRecords {
       !builder.options.layout.repliesHaveValues,
       let other = others.first?.name
     {
-      throw builder.error(
-        "the output has no value field; if \(other) holds the value, rename it or pass --field value=\(other)",
-        event.line)
+      let advice =
+        builder.options.layout.nestedResult.map {
+          "if \($0) holds the value, pass \(LayoutInference.option("result", $0))"
+        }
+        ?? "if \(other) holds the value, rename it or pass --field value=\(other)"
+      throw builder.error("the output has no value field; \(advice)", event.line)
     }
     if let key = fields.nonZeroText(output[.replyKey]), fields.field(.key).map(event.shown) ?? key != key {
       throw builder.error("the reply has a different key from the request", event.line)
