@@ -33,7 +33,7 @@ import Testing
 
   @Test func aFieldThatCannotHoldTheResultsIsNotRecommended() throws {
     let text = Script.edn("0 add 1; 1 read nil").replacing(":type :ok, :f :read", with: ":type :ok, :f :read, :out 1.5")
-    let gap = try #require(history(text).gaps.first)
+    let gap = try #require(history(text, [.init("--type", "counter")]).gaps.first)
     #expect(TriedAdvice.suggestions(in: gap.reason) == [[.init("--ignore", "out")]])
   }
 

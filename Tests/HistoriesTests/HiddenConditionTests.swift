@@ -104,7 +104,7 @@ import Testing
 
   @Test(arguments: ["true", "false", "NX"]) func aFlagOnEveryWriteMayRequireAnAbsentKey(flag: String) throws {
     let field = "'q': " + (flag == "NX" ? "'NX'" : flag)
-    let steps = ["put x a, \(field)", "put y b, \(field)", "get x a"]
+    let steps = ["put x a, \(field)", "put y b, \(field)", "put z d, \(field)", "get x a"]
     #expect(try answer(steps) == "holds")
     #expect(
       try readings(steps + ["put x c, \(field)", "get x c"]) == [

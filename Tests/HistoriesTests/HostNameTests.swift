@@ -45,6 +45,12 @@ import Testing
     #expect(try answer(history(workload, count: 18) { names[$0 % 3] }) == "holds")
   }
 
+  @Test func aNameMayStillBeTheKeyThatExplainsAViolation() throws {
+    let text = Script.edn(#"0 acquire nil :q "oak"; 1 acquire nil :q "elm"; 0 release nil :q "oak""#)
+    let readings = try RecordedHistory(parsing: text).report("linearizable").gaps.flatMap(\.readings)
+    #expect(readings.contains([.init("--field", "key=q")]))
+  }
+
   @Test(arguments: Workload.allCases) func aRareWordMayStillMarkAFailure(workload: Workload) throws {
     let history = try history(workload, count: 18) { $0 == 6 ? "gone" : ["oak", "elm", "fir"][$0 % 3] }
     #expect(answer(history) == "inconclusive")

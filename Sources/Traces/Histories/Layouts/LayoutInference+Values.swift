@@ -289,11 +289,14 @@ extension LayoutInference {
       key = name
       return nested.contains(name) ? lift(.key, from: name) : rename(.key, to: name)
     }
+    // The results of a lock, a counter or a set do not come from one update, so they cannot tell a key from a host.
+    let hasNoSources = updates.allSatisfy { [.add, .remove, .contains].contains(function(of: $0)) }
     for name in candidates.filter({ FieldName.leaf($0).isObject || separatesValues($0) }).prefix(3) {
       alternatives.append(
         .init(
           doubt: "whether the field \(name) is a key", own: [Self.option("key", nil)],
-          other: [Self.option("key", name)], isLikelier: true, field: name))
+          other: [Self.option("key", name)], isLikelier: true, field: name,
+          needsViolation: hasNoSources && !FieldName.leaf(name).isObject))
     }
   }
 

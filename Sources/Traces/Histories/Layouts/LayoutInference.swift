@@ -19,6 +19,8 @@ struct LayoutInference {
     var field: String?
     /// Whether the other reading only makes writes conditional, so that it cannot explain a violation.
     var addsConditions: Bool = false
+    /// Whether nothing speaks for the other reading unless it explains a violation.
+    var needsViolation: Bool = false
 
     /// The fields that the other reading takes for conditions or versions.
     var fieldsOfConditions: [String] {

@@ -132,7 +132,9 @@ struct LayoutReader {
       let isMistaken =
         history.type == .versioned && alternative.field.map { FieldName.leaf($0).words == ["version"] } == true
       let isStricter = alternative.addsConditions && !isMistaken
-      history.addRival(other, question.reason, readings, refutes: isStricter ? .holding : nil)
+      history.addRival(
+        other, question.reason, readings, refutes: isStricter ? .holding : alternative.needsViolation ? .violation : nil
+      )
       for field in alternative.fieldsOfConditions where questions[field] == nil { questions[field] = question }
     }
 

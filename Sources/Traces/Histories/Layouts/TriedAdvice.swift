@@ -86,7 +86,7 @@ enum TriedAdvice {
     }
   }
 
-  /// Splits a text as a shell would. A comma after a word is not part of it.
+  /// Splits a text as a shell would. A comma or a semicolon after a word is not part of it.
   private static func words(in text: String) -> [(text: String, endsRun: Bool)] {
     var words: [(text: String, endsRun: Bool)] = [("", false)]
     var isQuoted = false
@@ -103,7 +103,7 @@ enum TriedAdvice {
         isQuoted.toggle()
       } else if character == "\\" {
         isEscaped = true
-      } else if character == "," {
+      } else if character == "," || character == ";" {
         words[last].endsRun = true
       } else if character == " " {
         words.append(("", false))
