@@ -57,15 +57,29 @@ import Testing
   }
 
   @Test(arguments: [
-    (#""value":"a""#, #""value":null,"unread":{"body":"a"}"#, "no read a result, and has never read the field body"),
+    (#""value":"a""#, #""value":null"#, "no read a result"),
     (#""value":null"#, #""value":null,"output":"a""#, "no write a value"),
   ])
   func aMappingThatOverlooksTheValuesIsRefused(write: String, read: String, reason: String) {
-    let lines = [#"{"f":"put","start":1,"end":2,\#(write)}"#, #"{"f":"get","start":3,"end":4,\#(read)}"#]
-    let mapped = lines.enumerated().map { MappedLine(.operation, number: $0 + 1, text: Array($1.utf8)) }
-    let error = #expect(throws: LogError.self) {
-      try RecordedHistory(mapped: [("log", mapped)], name: "log", options: ReadingOptions()) { false }
-    }
+    let error = #expect(throws: LogError.self) { try mapped(write: write, read: read) }
     #expect(error?.reason.hasPrefix("the mapping has given \(reason)") == true)
+  }
+
+  @Test func aMappingMayFindThatEveryValueIsLost() throws {
+    #expect(try mapped(write: #""value":"a""#, read: #""output":null"#).answer("linearizable") == "violated")
+  }
+
+  private func mapped(write: String, read: String) throws(LogError) -> RecordedHistory {
+    let records = [#"{"f":"put","start":1,"end":2,\#(write)}"#, #"{"f":"get","start":3,"end":4,\#(read)}"#]
+    let lines = records.enumerated().map { MappedLine(.operation, number: $0 + 1, text: Array($1.utf8)) }
+    return try RecordedHistory(mapped: [("log", lines)], name: "log", options: ReadingOptions()) { false }
+  }
+
+  @Test func etcdsFormatRefusesRulesForOutcomes() throws {
+    let text =
+      #"{"ClientId":0,"Input":{"Type":"range","Range":{"Start":"k"}},"Call":5,"Output":{"Revision":1},"Return":6}"#
+    #expect(try history(text).typeName == "etcd")
+    let error = #expect(throws: LogError.self) { try history(text, [.init("--outcome", "info:q=no")]) }
+    #expect(error?.reason.hasPrefix("--outcome info:q=no: the outcomes in etcd's format are fixed") == true)
   }
 }

@@ -5,22 +5,15 @@ extension LayoutInference {
   /// Every read would then seem to contradict the writes.
   func requireMappedValues() throws(LogError) {
     let writes = items.filter { [.write, .put].contains(function(of: $0)) }
-    for (property, own, others) in [("value", writes, reads), ("result", reads, writes)] {
-      func texts(_ name: String, in items: [Item]) -> Set<String> {
-        Set(cells(name, in: items).map(\.text).filter { !OutcomeWords.isPlaceholder($0) })
-      }
-      let isResult = property == "result"
-      guard cells(isResult ? "output" : "value", in: own).isEmpty, !own.isEmpty else { continue }
-      let values = texts(isResult ? "value" : "output", in: others)
-      let overlooked = unusedNested.first { name in
-        2 * texts(name, in: own).intersection(values).count > texts(name, in: own).count
-      }
-      // A store may lose every value, but a test does not write null alone.
-      guard overlooked != nil || !isResult && !values.isEmpty else { continue }
-      throw LogError(
-        "the mapping has given no \(isResult ? "read" : "write") a \(property)"
-          + (overlooked.map { ", and has never read the field \($0.trimmingPrefix("unread."))" } ?? "")
-          + "; check how it spells the names of fields", file: file)
-    }
+    let reads = reads
+    guard !writes.isEmpty, !reads.isEmpty else { return }
+
+    let hasValues = writes.contains { $0["value"] != nil }
+    // A null comes from a field that exists.
+    let hasResults = reads.contains { $0["output"] ?? $0["value"] ?? $0[FieldSample.nullName("output")] != nil }
+    guard hasValues != hasResults else { return }
+    throw LogError(
+      "the mapping has given no \(hasValues ? "read a result" : "write a value"); check how it spells the name of that field",
+      file: file)
   }
 }
