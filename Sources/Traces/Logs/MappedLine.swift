@@ -11,6 +11,8 @@ package struct MappedLine {
     case damaged
     /// The text says why the file cannot be read.
     case error
+    /// The text names a field that the mapping has looked for in vain, or one that it has never read.
+    case missedField, unreadField
     /// The user's code starts to work on the line. `progress` says that it is not running.
     case entersMapping, progress
   }

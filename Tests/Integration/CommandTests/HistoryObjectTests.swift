@@ -53,6 +53,8 @@ import Testing
   @Test func aMappingFindsTheOperations() async throws {
     try copy("requests.swift") {
       $0.replacing("    let code =", with: "    precondition(line[\"code\"] != \"999\")\n    let code =")
+        .replacing("/kv/(?<key>.+)", with: "/(kv|old)/(?<key>.+)")
+        .replacing(#"url["key"]"#, with: #"line["url"] == "/old/x" ? line["object"] : url["key"]"#)
     }
     func run(_ change: @escaping (String) -> String) async throws -> Outcome {
       try copy("requests.log", change)
@@ -73,6 +75,10 @@ import Testing
     #expect(unread.code == 20 && unread.output.contains("--outcome fail:unread.stored=no"), "\(unread.output)")
     let unreadable = try await run { $0.replacing("code=404", with: "code=fine") }
     #expect(unreadable.code == 65 && unreadable.errors.contains("requests.log:3: code: \"fine\" is not an integer"))
+    let misspelt = try await run { $0.replacing("client=", with: "clients=") }
+    #expect(misspelt.code == 65 && misspelt.errors.contains("did you mean clients?"), "\(misspelt.errors)")
+    let keyless = try await run { $0.replacing(/url=\/kv\/x/, with: "url=/old/x") }
+    #expect(keyless.code == 65 && keyless.errors.contains("no line has a field called object"), "\(keyless.errors)")
     let trap = try await run { $0.replacing("code=204", with: "code=999") }
     #expect(
       trap.code == 75 && trap.errors.contains("requests.swift: the mapping crashed")

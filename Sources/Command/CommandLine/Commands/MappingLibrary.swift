@@ -51,7 +51,20 @@ final class MappingLibrary {
       context, kind, line, text in
       Unmanaged<MappingLibrary>.fromOpaque(context!).takeUnretainedValue().receive(.init(rawValue: kind)!, line, text)
     }
-    return lines
+    return misspelling().map { [MappedLine(.error, number: 0, text: Array($0.utf8))] } ?? lines
+  }
+
+  /// A mapping may look for a field that this file happens to lack, but hardly for one so like a field that it ignores.
+  private func misspelling() -> String? {
+    func names(_ kind: MappedLine.Kind) -> [String] {
+      lines.filter { $0.kind == kind }.map { String(decoding: $0.text, as: UTF8.self) }
+    }
+    let unread = names(.unreadField)
+    for name in names(.missedField) {
+      guard let meant = Spelling.closest(to: name, among: unread) else { continue }
+      return "the mapping looks for the field \(name), which no line has; did you mean \(meant)?"
+    }
+    return nil
   }
 
   private func receive(_ kind: MappedLine.Kind, _ line: Int, _ text: UnsafePointer<CChar>) -> Bool {

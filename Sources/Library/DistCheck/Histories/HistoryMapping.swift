@@ -18,7 +18,8 @@ import DistCheckLogs
 /// }
 /// ```
 /// The lines are read as for a log's mapping: JSON, logfmt, CSV, or text that matches `--pattern`. A field that the
-/// mapping never reads is still checked for whether it marks failures.
+/// mapping never reads is still checked for whether it marks failures. If the mapping looks for a field that no line
+/// has, and its name is like that of an unread one, the mapping is refused.
 public protocol HistoryMapping {
   /// Creates the mapping for one file.
   init()

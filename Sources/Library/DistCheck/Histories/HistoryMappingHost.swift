@@ -24,6 +24,7 @@ public final class HistoryMappingHost {
   private var operations: [Operation] = []
   /// The index of each operation that waits for its second line, and whether it has a time of its own.
   private var pending: [String: (index: Int, hasTime: Bool)] = [:]
+  private var asksForKeys: Bool = false
 
   /// - Parameters:
   ///   - mapping: The user's mapping.
@@ -80,7 +81,22 @@ public final class HistoryMappingHost {
     }
     passSkippedLines()
     for loss in log.lateLosses { _ = receive(.damaged, loss.line ?? 0, "") }
+    try reportMissedFields()
     for operation in operations { _ = receive(.operation, operation.line, json(of: operation)) }
+  }
+
+  /// A misspelt field is missing from every line, so the operations would lose their keys or conditions in silence.
+  private func reportMissedFields() throws(LogError) {
+    let missed = use.notFound.filter { !use.wasRead($0) }
+    if asksForKeys, !missed.isEmpty, operations.allSatisfy({ $0.fields["key"] == nil }) {
+      throw LogError(
+        "the mapping has given no operation a key; no line has a field called \(missed.joined(separator: " or "))")
+    }
+    guard !missed.isEmpty else { return }
+
+    let unread = Set(operations.lazy.flatMap(\.unread.keys).compactMap(\.last)).filter { !use.wasRead($0) }
+    for name in missed { _ = receive(.missedField, 0, name) }
+    for name in unread { _ = receive(.unreadField, 0, name) }
   }
 
   private func interpretRecord(of log: LogReader) throws(LogError) {
@@ -102,6 +118,7 @@ public final class HistoryMappingHost {
     if let failure = failure ?? record.ambiguity { throw failure }
     guard !found.isEmpty else { return _ = receive(.unrelated, record.line, "") }
 
+    asksForKeys = asksForKeys || found.contains { $0.key != nil }
     log.hasEvents = true
     log.noteComplete(record)
     record.use = nil

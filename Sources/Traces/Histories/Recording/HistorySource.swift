@@ -74,7 +74,8 @@ final class HistorySource {
       case .damaged: reader.skipDamagedLine(number, "the line contains an incomplete operation", remains: line.text)
       case .error:
         throw LogError(String(decoding: line.text, as: UTF8.self), file: name, line: line.number > 0 ? number : nil)
-      case .unrelated, .entersMapping, .progress: reader.events.skipForeignLine(number)
+      case .unrelated: reader.events.skipForeignLine(number)
+      case .missedField, .unreadField, .entersMapping, .progress: break
       }
     }
     return true
