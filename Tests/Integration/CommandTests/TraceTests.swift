@@ -28,6 +28,7 @@ import Testing
           Action("Vote", for: Node.self) { s, n in s.isOpen && !s.voted.contains(n) && (n == 1 || s.voted.contains(1)) } then: { s, n in s.voted.insert(n) }
           Action("Close") { s in s.isOpen && s.voted.count == 3 } then: { s in s.isOpen = false }
           Action("Reopen") { s in concern == 3 } then: { s in s.isOpen = true }
+          Action("Wait") { _ in concern == 2 } then: { _ in }
         }
 
         var properties: Properties<State> {

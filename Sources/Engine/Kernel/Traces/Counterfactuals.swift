@@ -178,8 +178,15 @@ final class Counterfactuals {
     let threads = parts.contains(where: \.isProgramCounter) ? waitingThreads() : []
     var reasons: [String] = []
     var others: [String] = []
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
     for (number, action) in system.actions.enumerated() where !action.isAlwaysFault {
       if !threads.isEmpty && action.actor != nil { continue }
+      // An action that is enabled, but changes nothing, waits for nothing.
+      let isEnabled = isTrue([]) { state in
+        !scan.forEachSuccessor(of: state.assumingMemoryBound(to: UInt64.self), action: number) { _, _ in false }
+      }
+      if isEnabled { continue }
       if reasons.count < Self.maxActions, let condition = condition(for: number) {
         reasons.append("\(action.name) could happen if \(condition)")
       } else if !others.contains(action.name) {
