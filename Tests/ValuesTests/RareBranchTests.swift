@@ -39,13 +39,18 @@ import Testing
     var interchangeable: Interchangeable { Node.self }
   }
 
-  private func message(of branch: Server.Branch) throws -> String? {
-    let result = try check(Model("", Server(branch: branch)).symmetric().anyMessages())
-    #expect(result.holds == (branch == .harmless), "\(result)")
-    return result.fault?.fault.message
+  @Test func aHarmlessBranchHolds() throws {
+    #expect(try check(Model("", Server(branch: .harmless)).symmetric().anyMessages()).holds)
   }
 
-  @Test func aHarmlessBranchHolds() throws { #expect(try message(of: .harmless) == nil) }
-  @Test func anOrderIsFound() throws { #expect(try message(of: .order)?.contains("iteration order") == true) }
-  @Test func anAsymmetryIsFound() throws { #expect(try message(of: .identity)?.contains("not symmetric") == true) }
+  /// A test's sets have random orders, so the search may meet two of them before the test of orders begins.
+  @Test func anOrderIsFound() throws {
+    let fault = try #require(try check(Model("", Server(branch: .order)).anyMessages()).fault).fault
+    #expect(fault.message.contains("iteration order") || fault.message.contains("not deterministic"))
+  }
+
+  @Test func anAsymmetryIsFound() throws {
+    let fault = try #require(try check(Model("", Server(branch: .identity)).symmetric().anyMessages()).fault).fault
+    #expect(fault.message.contains("not symmetric"))
+  }
 }

@@ -213,7 +213,8 @@ final class AnyMessagesCheck {
     if flaw == nil && ending == .inconsistent {
       flaw = Flaw(
         place: "the specification",
-        message: "it is not deterministic: receiving a message gave different results in the same state")
+        message: "it is not deterministic: receiving a message gave different results in the same state; "
+          + "the usual cause is the iteration order of a Set or a Dictionary")
     }
     if flaw == nil, ending == .complete, let state = samples.uncoveredState() {
       let cause = system.isSymmetric ? "the specification is not symmetric, or this is" : "this is"
