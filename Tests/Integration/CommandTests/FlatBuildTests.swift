@@ -129,12 +129,13 @@ import Testing
       struct State: Variables { var load = [0, 0, 0, 0], items: Set = [1, 2, 3], picked = 0 }
       func isDue(_ s: State) -> Bool { s.picked == 0 && s.load == [8, 7, 9, 6] }
       func choices(_ s: State) -> [[Int]] {
-        guard isDue(s) else { return [] }
+        guard isDue(s) else { return [[s.load[0] % 3 + 1]] }
         return branch == .listed ? [[s.items.first!]] : branch == .chosenArray ? [s.items.map { $0 + 1 }] : [[1]]
       }
       var actions: Actions<State> {
         Action("Accept", for: 0..<4) { s, q in s.picked == 0 && s.load[q] < 9 } then: { s, q in s.load[q] += 1 }
         Action("Pick", each: { s in choices(s) }) { s, choice in
+          guard isDue(s) else { return }
           s.picked = choice[0]
           for item in s.items { s.picked = branch == .effect ? item : s.picked + item }
         }
