@@ -27,6 +27,7 @@ struct Grid: Specification {
     Action("Up") { s in s.y < 199 } then: { s in s.y += 1 }
     Action("Rest") { _ in if pauses { usleep(500) } }
   }
+  func mayStop(_ s: State) -> Bool { s.x == 199 && s.y == 199 }
   static var models: Models { Model("whole grid", Grid()) }
 }
 """
