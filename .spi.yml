@@ -6,7 +6,6 @@ builder:
         - DistCheck
         - DistCheckLanguage
         - DistCheckMappings
-        - DistCheckSwift
         - DistCheckKernel
         - DistCheckLogs
         - DistCheckMessages

@@ -90,23 +90,15 @@ let package = Package(
       "Library/Language", uses: ["CEngine", "Kernel", "Participants", "Runtime", "Symmetry", "System", "Temporal"]),
     .module("Library/Reporting", uses: ["JSON", "Kernel", "Runtime"]),
     .module("Library/Messages", uses: ["Cluster", "JSON", "Kernel", "Reporting"]),
-    // Engine and Symbolic are not imported here, but specifications may import them.
     .target(
       name: "DistCheck",
       dependencies: modules([
-        "CEngine", "Cluster", "Conformance", "Driving", "Engine", "Explanations", "Formulas", "JSON", "Kernel",
-        "Language", "Logs",
-        "Mappings", "Markov", "Messages", "Prover", "Reductions", "Reporting", "Runtime", "Scenarios", "Search",
-        "Simulation", "StateSpace", "Symbolic", "System",
+        "CEngine", "Cluster", "Conformance", "Driving", "Explanations", "Formulas", "JSON", "Kernel", "Language",
+        "Logs", "Mappings", "Markov", "Messages", "Prover", "Reductions", "Reporting", "Runtime", "Scenarios", "Search",
+        "Simulation", "StateSpace", "System",
       ]), path: "Sources/Library/DistCheck"),
     .target(name: "DistCheckSwift", dependencies: ["DistCheck"], path: "Sources/Library/DistCheckSwift"),
     .module("Library/Flat", uses: ["CEngine", "Kernel", "Language", "System"]),
-
-    .module("Released/Core", uses: ["Kernel", "Scenarios"]),
-    .module(
-      "Released/Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
-    .module("Released/Proofs", uses: ["Explanations", "Formulas", "Prover", "Reductions"]),
-    .module("Released/Symbolic", uses: ["Kernel", "Proofs", "Search"]),
 
     .target(name: "CDistCheckCommand", path: "Sources/Command/CCommand"),
     .module(
@@ -141,15 +133,12 @@ let package = Package(
     // Shared test code: seeded random numbers, random formulas, and helpers that run the executable.
     .target(name: "TestSupport", dependencies: ["CDistCheckEngine", "DistCheckTemporal"], path: "Tests/TestSupport"),
     .testTarget(name: "CommandLineTests", dependencies: ["DistCheckCommandLine", "TestSupport"], exclude: ["Reports"]),
-    .testTarget(
-      name: "DistCheckTests",
-      dependencies: ["DistCheck", "DistCheckKernel", "DistCheckEngine", "DistCheckSwift", "TestSupport"]),
+    .testTarget(name: "DistCheckTests", dependencies: ["DistCheck", "DistCheckKernel", "TestSupport"]),
     .testTarget(name: "DriverTests", dependencies: ["DistCheckDriver", "DistCheckReporting", "TestSupport"]),
     .testTarget(
       name: "EngineTests",
       dependencies: [
         "CDistCheckEngine", "DistCheck", "DistCheckCluster", "DistCheckConformance", "DistCheckKernel",
-        "DistCheckEngine",
         "DistCheckLanguage", "DistCheckRuntime", "DistCheckSearch", "DistCheckStateSpace", "DistCheckSymmetry",
         "DistCheckTables", "DistCheckTemporal", "TestSupport",
       ]),
@@ -172,10 +161,11 @@ let package = Package(
         "DistCheck", "DistCheckConformance", "DistCheckKernel", "DistCheckSymmetry", "Specs", "TestSupport",
       ]),
     .testTarget(
-      name: "SymbolicTests", dependencies: ["DistCheckAnySize", "DistCheckKernel", "DistCheckProofs", "TestSupport"]),
+      name: "SymbolicTests",
+      dependencies: ["DistCheckAnySize", "DistCheckProver", "DistCheckReductions", "TestSupport"]),
     .testTarget(name: "SystemTests", dependencies: ["DistCheckSystem", "TestSupport"]),
     .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
-    .testTarget(name: "ValuesTests", dependencies: ["DistCheck", "DistCheckSwift", "TestSupport"]),
+    .testTarget(name: "ValuesTests", dependencies: ["DistCheck", "TestSupport"]),
     .testTarget(name: "FlatTests", dependencies: ["DistCheckFlat", "DistCheckKernel", "TestSupport"]),
   ],
   swiftLanguageModes: [.v6]

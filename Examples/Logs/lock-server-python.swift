@@ -1,4 +1,4 @@
-import DistCheckSwift
+import DistCheck
 
 /// Maps the logs of lock_server.py to the steps of ``LockServer``.
 struct LockServerLog<let clients: Int>: LogMapping {

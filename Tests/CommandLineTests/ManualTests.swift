@@ -26,7 +26,7 @@ import Testing
     let released = """
       Abstraction CI Chance Checkpoints Cluster Commands Compilation Consistency Engine Explanations Exploring Faults FirstSpec \
       Histories HistoryFormats HistoryObjects Idioms Installing JSON Language Limits Liveness LogFormats Logs Mutation Outcomes \
-      Programs Proofs.md Reduction Reference Refinement Reports Representation Scenarios Search SelfCheck Sieve Simulation Specs \
+      Programs Proofs.md Reduction Reference Refinement Reports Representation Scenarios Search SelfCheck Simulation Specs \
       Speed Storage Symmetry Testing Time
       """
     for topic in named.union(released.components(separatedBy: " ")) {

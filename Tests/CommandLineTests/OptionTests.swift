@@ -199,7 +199,6 @@ import Testing
 
   @Test(arguments: [
     "--strategy depth-first --threads 1", "--strategy breadth-first --tables always", "--storage compact --spill a",
-    "--tables always --sieve always",
   ])
   func onlySomeValuesAreExcluded(options: String) throws {
     #expect(try Command.parsed(["a.swift"] + options.split(separator: " ").map(String.init)) is CheckCommand)

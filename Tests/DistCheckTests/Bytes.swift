@@ -1,5 +1,6 @@
 import DistCheck
-import DistCheckEngine
+import DistCheckConformance
+import DistCheckKernel
 import Testing
 
 func bytes<T: BitwiseCopyable>(of value: T) -> [UInt8] { withUnsafeBytes(of: value) { Array($0) } }

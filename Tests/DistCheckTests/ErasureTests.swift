@@ -1,6 +1,6 @@
 import DistCheck
-import DistCheckEngine
 import DistCheckKernel
+import DistCheckSearch
 import TestSupport
 import Testing
 

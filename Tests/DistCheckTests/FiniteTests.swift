@@ -1,5 +1,5 @@
 import DistCheck
-import DistCheckEngine
+import DistCheckKernel
 import TestSupport
 import Testing
 

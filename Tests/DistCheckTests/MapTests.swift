@@ -1,7 +1,7 @@
 import DistCheck
-import DistCheckEngine
-import Testing
+import DistCheckKernel
 import TestSupport
+import Testing
 
 /// Compares maps with dictionaries.
 @Suite(.timed) struct MapTests {

@@ -1,7 +1,6 @@
 import DistCheck
-import DistCheckEngine
-import Testing
 import TestSupport
+import Testing
 
 /// Tests networks with every transport, in isolation and in small specifications whose states can be counted by hand.
 @Suite(.timed) struct NetworkTests {

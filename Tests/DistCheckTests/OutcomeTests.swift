@@ -1,5 +1,5 @@
 import DistCheck
-import DistCheckEngine
+import DistCheckSearch
 import TestSupport
 import Testing
 

@@ -1,6 +1,5 @@
 import CDistCheckEngine
 import DistCheck
-import DistCheckEngine
 import DistCheckKernel
 import TestSupport
 import Testing

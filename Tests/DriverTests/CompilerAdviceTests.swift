@@ -26,21 +26,12 @@ import Testing
     ("var q = ^Queue<Int>()", "generic type 'Queue' specialized with too few", 1, "q needs a capacity"),
     ("var q = ^Queue<2, String>()", "'String' does not conform to protocol 'BitwiseCopyable'", 1, "write [String]"),
     ("var s = ^Store<K, 1, [Int], 2>()", "'[Int]' does not conform to protocol 'BitwiseCopyable'", 1, "fixed size"),
-    (
-      "extension Map: Named {\nvar q: ^Queue<2, Value> }", "'Value' does not conform to protocol 'BitwiseCopyable'", 1,
-      "extension Map: Named where Value: Finite"
-    ),
-    (
-      "extension Map where Value == Key.T {\n^Queue() }", "'Value' does not conform to protocol 'BitwiseCopyable'", 1,
-      "extension Map where Value == Key.T, Value: BitwiseCopyable"
-    ),
-    ("func f<V>(v: V) -> ^Queue<2, V> {}", "'V' does not conform to protocol 'BitwiseCopyable'", 1, "where V: Bitwise"),
-    ("enum M: Equatable {}\n^x", "'A.M' does not conform to protocol 'ValueMessage'", 1, "Equatable, NetworkMessage"),
+    ("enum M: Equatable {}\n^x", "'A.M' does not conform to protocol 'NetworkMessage'", 1, "Equatable, NetworkMessage"),
     ("^x", "type 'Int' does not conform to protocol 'NetworkMessage'", 1, "case value(Int)"),
     ("enum C { case a }\n^Action()", "requires that 'A.C' conform to 'Finite'", 1, "enum C: Enumeration"),
     (
       "struct ^S: Variables { var a: Int?; var b: Int { 1 }\nvar c: [Int: Job] }",
-      "type 'A.S' does not conform to protocol 'ValueVariables'", 2, "var c: [Int: Job] = [:]"
+      "type 'A.S' does not conform to protocol 'Variables'", 2, "var c: [Int: Job] = [:]"
     ),
     (
       "struct ^A: Specification {\nstruct State {} }", "type 'A' does not conform to protocol 'Specification'", 2,
@@ -79,6 +70,7 @@ import Testing
     ),
     ("s.net.^append(m)", "value of type 'Network<2, M>' has no member 'append'", 1, "send(message)"),
     ("Network(.^lossy)", "type 'Transport' has no member 'lossy'", 1, ".unordered.losing"),
+    ("for (k, v) in ^s.m {}", "for-in loop requires 'N.Map<Int>' to conform to 'Sequence'", 1, "map.entries"),
     ("s.m.^filter { f }", "type 'N.Map<P>' (aka 'Map<ID<K, 2>, 2, P>') has no member 'filter'", 1, ".values.filter"),
     ("a ^< b", "requires that 'N' (aka 'ID<K, 2>') conform to 'Comparable'", 1, "a.index < b.index"),
     ("(1, a) ^< (1, b)", "operator '<' cannot be applied to two '(Int, N)' (aka '(Int, ID<K, 2>)')", 1, "a.index"),
@@ -90,7 +82,7 @@ import Testing
     ("enum Step {}\nvar properties: P { ^Step(a) { b, c in d } }", noInitializer, 2, "enum Step on line 1 hides"),
     ("struct A { struct Role {}\nvar actions: A {\nRole(p) {\n^Line(a) } } }", "cannot infer", 3, "DistCheck.Role"),
     ("struct A { enum Step {} }\nextension A { var properties: P { ^Step(a) {} } }", noInitializer, 2, "hides"),
-    ("struct Packet {}\nvar n: Network<2, ^Packet<N, B>>", "cannot specialize non-generic type", 2, "ValuePacket"),
+    ("struct Packet {}\nvar n: Network<2, ^Packet<N, B>>", "cannot specialize non-generic type", 2, "DistCheck.Packet"),
     (
       "struct Packet {}\nn.^send(m, from: a, to: b)",
       "instance method 'send(_:from:to:)' requires the types 'A.Packet' and 'Packet<Int, A.Packet>' be equivalent", 2,

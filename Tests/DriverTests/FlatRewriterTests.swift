@@ -63,7 +63,7 @@ import Testing
 
   @Test func acceptsWhatTheFileDeclares() {
     let source = """
-      import DistCheckSwift
+      import DistCheck
       import Foundation
       struct Clock: ExpressibleByDictionaryLiteral {}
       extension Set { var pairs: [Set] { [] } }

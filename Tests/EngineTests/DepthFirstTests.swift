@@ -1,7 +1,9 @@
 import DistCheck
-import DistCheckEngine
-import Testing
+import DistCheckKernel
+import DistCheckSearch
+import DistCheckSimulation
 import TestSupport
+import Testing
 
 /// Compares depth-first search and iterative deepening with a naive breadth-first search.
 @Suite(.timed) struct DepthFirstTests {

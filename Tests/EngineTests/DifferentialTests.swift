@@ -1,8 +1,9 @@
 import CDistCheckEngine
 import DistCheck
-import DistCheckEngine
-import Testing
+import DistCheckKernel
+import DistCheckSearch
 import TestSupport
+import Testing
 
 /// Compares the engine with a naive search on random systems.
 ///

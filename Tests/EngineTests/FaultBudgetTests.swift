@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckKernel
+import DistCheckSearch
 import TestSupport
 import Testing
 

@@ -1,5 +1,4 @@
 import DistCheck
-import DistCheckEngine
 import DistCheckKernel
 import DistCheckSearch
 import TestSupport

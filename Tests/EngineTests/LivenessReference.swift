@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckKernel
 import DistCheckTemporal
 
 /// An explicit state graph whose edges are labelled with the fairness conditions that they satisfy.

@@ -1,7 +1,9 @@
 import DistCheck
-import DistCheckEngine
-import Testing
+import DistCheckKernel
+import DistCheckRuntime
+import DistCheckSearch
 import TestSupport
+import Testing
 
 /// Lossy searches report only real violations, and say how much they may have missed.
 @Suite(.timed) struct LossyTests {

@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckKernel
+import DistCheckRuntime
 import Foundation
 import TestSupport
 

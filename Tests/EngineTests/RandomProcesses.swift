@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckKernel
 import TestSupport
 
 /// Small random systems of processes that share a few variables: unlike random tables, they have independent steps.

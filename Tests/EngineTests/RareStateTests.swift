@@ -1,5 +1,7 @@
 import DistCheck
-import DistCheckEngine
+import DistCheckKernel
+import DistCheckSearch
+import DistCheckSimulation
 import TestSupport
 import Testing
 

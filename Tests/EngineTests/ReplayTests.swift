@@ -1,7 +1,8 @@
 import DistCheck
-import DistCheckEngine
-import Testing
+import DistCheckKernel
+import DistCheckSearch
 import TestSupport
+import Testing
 
 /// A token replays the execution it was printed for, and nothing else.
 @Suite(.timed) struct ReplayTests {

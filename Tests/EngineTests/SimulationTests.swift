@@ -1,7 +1,9 @@
 import DistCheck
-import DistCheckEngine
-import Testing
+import DistCheckKernel
+import DistCheckSearch
+import DistCheckSimulation
 import TestSupport
+import Testing
 
 /// Random walks report only real violations, find shallow ones, and are reproducible from their seed.
 @Suite(.timed) struct SimulationTests {

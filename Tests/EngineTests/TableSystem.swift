@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckKernel
 import TestSupport
 
 /// A transition system defined by explicit tables, with states identified by number.

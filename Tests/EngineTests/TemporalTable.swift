@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckKernel
 import DistCheckTemporal
 import TestSupport
 

@@ -55,9 +55,9 @@ import Testing
 
   @Test func requests() throws {
     var check = Request.Check()
-    check.maxDepth = 4
-    check.lossy = .bitstate(bytes: nil)
-    check.checkpoint = Request.Checkpoint(folder: "-x", everyMilliseconds: nil, notes: ["a\nb", ""])
+    check.extent.maxDepth = 4
+    check.options.lossy = .bitstate(bytes: nil)
+    check.options.checkpoint = .init(folder: "-x", notes: ["a\nb", ""])
     check.witnesses = ["w"]
     let subject = Request.Subject(model: 1, name: "m", constants: [.init(name: "n", text: "=2")], isChanged: true)
     let request = Request(key: .max, path: "p", task: .check(subject, check))
@@ -70,8 +70,10 @@ import Testing
       return
     }
     #expect(readSubject == subject)
-    #expect(readCheck.maxDepth == 4 && readCheck.maxStates == nil && readCheck.lossy == .bitstate(bytes: nil))
-    #expect(readCheck.checkpoint?.notes == ["a\nb", ""] && readCheck.witnesses == ["w"])
+    #expect(
+      readCheck.extent.maxDepth == 4 && readCheck.extent.maxStates == nil
+        && readCheck.options.lossy == .bitstate(bytes: nil))
+    #expect(readCheck.options.checkpoint?.notes == ["a\nb", ""] && readCheck.witnesses == ["w"])
   }
 
   /// The reader rejects an extra, missing or changed byte, a repeated frame, and a frame sealed with the wrong key.

@@ -45,22 +45,9 @@ import Testing
     var check = Request.Check()
     check.options = SearchOptions(strategy: .depthFirst, lossy: .bitstate(bytes: 8), checkpoint: .init(folder: "f"))
     check.options.tables = TableThresholds(rows: 2)
-    #expect(try JSON(encoding: check).decoded(as: Request.Check.self).normalized.options == check.options)
-  }
-
-  @Test func boundsTravelInEitherSpelling() throws {
-    var check = Request.Check()
     check.extent = SearchExtent(maxDepth: 4, maxStates: 9)
-    #expect(try JSON(encoding: check).decoded(as: Request.Check.self).normalized.extent == check.extent)
 
-    let released = try #require(JSON(parsing: #"{"maxDepth":4,"maxStates":9}"#))
-    #expect(try released.decoded(as: Request.Check.self).normalized.extent == check.extent)
-  }
-
-  @Test func releasedSpellingsOfOptionsKeepTheirMeaning() throws {
-    let json = try #require(JSON(parsing: #"{"threads":3,"storage":"full","leavesTemporalOut":true}"#))
-    var expected = SearchOptions(threads: 3, storage: .full)
-    expected.checksLiveness = false
-    #expect(try json.decoded(as: Request.Check.self).normalized.options == expected)
+    let received = try JSON(encoding: check).decoded(as: Request.Check.self)
+    #expect(received.options == check.options && received.extent == check.extent)
   }
 }

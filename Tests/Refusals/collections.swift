@@ -22,7 +22,7 @@
 // command: prove
 // options: --model growing
 
-import DistCheckSwift
+import DistCheck
 
 final class Connection { var isOpen: Bool = true }
 

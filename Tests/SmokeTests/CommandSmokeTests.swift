@@ -234,10 +234,6 @@ import Testing
     let resumed = try json(await runner.run(["resume", "saved", "--json"]), code: 20)
     #expect(resumed.string("stopReason") == "max-depth")
     #expect(resumed.integer("distinctStates") == 3)
-
-    // Released scripts may pass `--sieve`, which has no effect.
-    let again = try json(await runner.run(["resume", "saved", "--json", "--sieve", "always"]), code: 20)
-    #expect(again.integer("distinctStates") == 3 && again.integer("sievedStates") == 0)
   }
 
   @Test func mergeJoinsShards() async throws {

@@ -1,8 +1,8 @@
-public import DistCheckTemporal
+package import DistCheckTemporal
 
 extension LTL {
   /// A random formula with about `nodes` nodes, over the first `atoms` atoms. Some subformulas occur twice.
-  public static func random(nodes: Int, atoms: Int, using generator: inout SplitMix64) -> LTL {
+  package static func random(nodes: Int, atoms: Int, using generator: inout SplitMix64) -> LTL {
     var parts: [(formula: LTL, nodes: Int)] = []
     return random(nodes, atoms, &parts, using: &generator)
   }

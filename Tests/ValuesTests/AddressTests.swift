@@ -1,6 +1,6 @@
 import DistCheckKernel
 @testable import DistCheckSearch
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

@@ -1,4 +1,4 @@
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 
@@ -23,7 +23,7 @@ import Testing
 
   @inline(never) private func isPresent<Value>(_ value: Value) -> Bool { [value, value].count { _ in true } == 2 }
 
-  private struct Note: ValueMessage { var text: String }
+  private struct Note: NetworkMessage { var text: String }
 
   @Test func valuesOutsideAStateAreNotNil() {
     #expect(isPresent(Network<2, Note>(.fifo).makeIterator()))

@@ -1,4 +1,4 @@
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

@@ -1,6 +1,6 @@
 import DistCheckConformance
 import DistCheckReporting
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

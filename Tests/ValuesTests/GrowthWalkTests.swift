@@ -1,5 +1,5 @@
 import DistCheckStateSpace
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

@@ -110,7 +110,7 @@ import Testing
     #expect(refusal(Misspelt.self).contains(#"no stored property "loger""#))
   }
 
-  enum Carrier: ValueMessage { case anything(Any) }
+  enum Carrier: NetworkMessage { case anything(Any) }
 
   @Test func aNetworkHoldsValuesThatCannotBeZero() {
     var network = Network<2, Carrier>(.unordered)

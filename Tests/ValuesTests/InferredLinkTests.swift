@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckReporting
 @testable import DistCheckSearch
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

@@ -1,4 +1,4 @@
-import DistCheckSwift
+import DistCheck
 
 /// A specification with each kind of ordinary value, for the tests of logs, drivers and conditions.
 struct JobBoard: Specification {

@@ -1,4 +1,4 @@
-import DistCheckSwift
+import DistCheck
 
 /// A specification that a test puts together from its parts. It may stop in any state.
 struct Machine<State>: Specification {

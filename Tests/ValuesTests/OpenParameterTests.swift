@@ -1,7 +1,7 @@
 import DistCheckConformance
 import DistCheckMessages
 import DistCheckReporting
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

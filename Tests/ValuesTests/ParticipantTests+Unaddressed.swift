@@ -1,5 +1,5 @@
 import DistCheckKernel
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

@@ -1,12 +1,12 @@
 import DistCheckKernel
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 
 /// Tests the participants and the arrows that a diagram shows for specifications without annotations.
 @Suite(.timed) struct ParticipantTests {
   /// Describes each step by its participant, followed by the messages that it sends (>), receives (<) and drops (x).
-  func story(_ specification: some ValueSpecification, _ steps: String...) throws -> [String] {
+  func story(_ specification: some Specification, _ steps: String...) throws -> [String] {
     try trace(specification, steps).interactions.dropFirst().map { step in
       let arrows =
         step.sent.map { "> \($0.receiver ?? "?")" } + step.received.map { "< \($0.sender ?? "?")" }
@@ -15,7 +15,7 @@ import Testing
     }
   }
 
-  func trace(_ specification: some ValueSpecification, _ steps: [String]) throws -> Trace {
+  func trace(_ specification: some Specification, _ steps: [String]) throws -> Trace {
     try #require(try check(Scenario("", specification) { for step in steps { step } }).scenarioTrace)
   }
 

@@ -1,4 +1,4 @@
-import DistCheckSwift
+import DistCheck
 import TestSupport
 
 /// What a message carries and a state remembers. An `Int` leaves the state bounded, and the other types are pooled.

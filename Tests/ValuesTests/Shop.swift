@@ -1,4 +1,4 @@
-import DistCheckSwift
+import DistCheck
 import TestSupport
 
 /// A front end takes orders, and a warehouse ships or refuses them.

@@ -1,5 +1,5 @@
 import DistCheckSearch
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

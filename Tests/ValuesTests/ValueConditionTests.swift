@@ -1,6 +1,6 @@
 import DistCheckKernel
 import DistCheckScenarios
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

@@ -1,5 +1,5 @@
 import DistCheckMessages
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

@@ -1,6 +1,6 @@
 import DistCheckConformance
 import DistCheckLogs
-import DistCheckSwift
+import DistCheck
 import TestSupport
 import Testing
 

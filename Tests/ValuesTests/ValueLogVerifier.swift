@@ -1,7 +1,7 @@
 import DistCheckConformance
 import DistCheckMessages
 import DistCheckReporting
-import DistCheckSwift
+import DistCheck
 import TestSupport
 
 @testable import DistCheckMappings
@@ -15,11 +15,11 @@ struct ValueLogVerifier {
 
   init() throws { workspace = try Workspace() }
 
-  func callAsFunction(_ logs: [String]..., by mapping: some ValueLogMapping) throws -> VerificationReport {
+  func callAsFunction(_ logs: [String]..., by mapping: some LogMapping) throws -> VerificationReport {
     try self(files: logs, by: mapping)
   }
 
-  func callAsFunction(files: [[String]], by mapping: some ValueLogMapping) throws -> VerificationReport {
+  func callAsFunction(files: [[String]], by mapping: some LogMapping) throws -> VerificationReport {
     let names = Array(["a", "b", "c"].prefix(files.count))
     let paths = try zip(names, files).map { try workspace.write($0, $1.map { $0 + "\n" }.joined()).path }
     var request = Request.Verification(log: .init(paths: paths, names: names, configurations: []), mapping: "m")

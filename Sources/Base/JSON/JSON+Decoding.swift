@@ -1,12 +1,12 @@
 extension JSON {
   /// - Throws: `DecodingError` if the JSON does not describe a value of this type.
-  public func decoded<T: Decodable>(as type: T.Type) throws -> T {
+  package func decoded<T: Decodable>(as type: T.Type) throws -> T {
     try JSONDecoder(json: self, codingPath: []).decode(type)
   }
 }
 
 extension JSON: Decodable {
-  public init(from decoder: any Decoder) throws {
+  package init(from decoder: any Decoder) throws {
     guard let decoder = decoder as? JSONDecoder else {
       throw DecodingError.dataCorrupted(
         .init(codingPath: decoder.codingPath, debugDescription: "expected a JSON decoder"))

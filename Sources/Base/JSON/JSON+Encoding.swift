@@ -2,7 +2,7 @@
 ///
 /// `UInt` and `UInt64` are written as the `Int` with the same bits. Encoding is linear in the size of the value.
 extension JSON {
-  public init(encoding value: some Encodable) throws {
+  package init(encoding value: some Encodable) throws {
     let node = Node()
     try value.encode(to: JSONEncoder(node: node, codingPath: []))
     self = node.json
@@ -10,7 +10,7 @@ extension JSON {
 }
 
 extension JSON: Encodable {
-  public func encode(to encoder: any Encoder) throws {
+  package func encode(to encoder: any Encoder) throws {
     guard let encoder = encoder as? JSONEncoder else {
       throw EncodingError.invalidValue(
         self, .init(codingPath: encoder.codingPath, debugDescription: "expected a JSON encoder"))

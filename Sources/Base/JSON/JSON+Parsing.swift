@@ -3,7 +3,7 @@ extension JSON {
   ///
   /// It accepts more than `JSONText` does: duplicate keys, control characters in strings, and numbers such as
   /// `+1`, `01` and `.5`.
-  public init?(parsing text: String) {
+  package init?(parsing text: String) {
     var text = text
     let parsed = text.withUTF8 { utf8 -> JSON? in
       let bytes = UnsafeRawBufferPointer(utf8)

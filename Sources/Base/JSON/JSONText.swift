@@ -5,20 +5,20 @@
 /// strings, no lone surrogates, valid UTF-8, and nothing after the value. Keys must be unique.
 ///
 /// Parsing is linear in the length of the text.
-public struct JSONText {
-  public enum Kind: UInt8, Sendable {
+package struct JSONText {
+  package enum Kind: UInt8, Sendable {
     case null, boolean, integer, number, string, escapedString, array, object
   }
 
-  public struct Token: Sendable {
-    public var kind: Kind
+  package struct Token: Sendable {
+    package var kind: Kind
     /// The byte offsets of the token's text. The text of a string excludes the quotes.
-    public var start: Int32
-    public var end: Int32
+    package var start: Int32
+    package var end: Int32
     /// The index of the first token after this value and its contents.
-    public var next: Int32
+    package var next: Int32
 
-    public init(kind: Kind, start: Int32, end: Int32, next: Int32) {
+    package init(kind: Kind, start: Int32, end: Int32, next: Int32) {
       self.kind = kind
       self.start = start
       self.end = end
@@ -26,10 +26,10 @@ public struct JSONText {
     }
   }
 
-  public struct Failure: Error {
-    public var reason: String
+  package struct Failure: Error {
+    package var reason: String
     /// The byte offset, from 0.
-    public var place: Int
+    package var place: Int
     /// Whether the text may be valid, but exceeds the limit on nesting.
     package private(set) var isTooDeep: Bool = false
 
@@ -39,20 +39,20 @@ public struct JSONText {
       return failure
     }
 
-    public init(reason: String, place: Int) {
+    package init(reason: String, place: Int) {
       self.reason = reason
       self.place = place
     }
   }
 
-  public static let mostLevels = 200
+  package static let mostLevels = 200
 
-  public private(set) var tokens: [Token] = []
+  package private(set) var tokens: [Token] = []
 
-  public init() {}
+  package init() {}
 
   /// Parses JSON text, replacing the current tokens.
-  public mutating func parse(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
+  package mutating func parse(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
     if scanFlatObject(bytes) { return }
     tokens.removeAll(keepingCapacity: true)
     var parser = JSONParser<StrictGrammar>(bytes: bytes)

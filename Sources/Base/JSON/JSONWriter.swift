@@ -116,7 +116,7 @@ package struct JSONWriter {
 
 extension JSON: CustomStringConvertible {
   /// The value as JSON text on one line.
-  public var description: String {
+  package var description: String {
     var writer = JSONWriter()
     writer.value(self)
     return writer.text

@@ -8,7 +8,7 @@ func hexadecimalDigit(_ byte: UInt8) -> UInt32? {
 }
 
 /// Decodes the content of a string that has escapes. A parser must have validated them.
-public func unescaped(_ bytes: UnsafeRawBufferPointer) -> String {
+package func unescaped(_ bytes: UnsafeRawBufferPointer) -> String {
   // Decoding an escape never makes the text longer.
   String(unsafeUninitializedCapacity: bytes.count) { plain in
     var offset = 0

@@ -78,9 +78,9 @@ package struct PagedMemory {
 }
 
 /// The memory use of this process.
-public enum MachineMemory {
+package enum MachineMemory {
   /// The peak memory use of this process, in bytes.
-  public static var peak: Int { Machine.peakMemory }
+  package static var peak: Int { Machine.peakMemory }
 }
 
 package struct OutOfMemory: Error {

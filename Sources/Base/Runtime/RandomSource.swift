@@ -1,10 +1,10 @@
 /// xoshiro256** (Blackman, Vigna: Scrambled Linear Pseudorandom Number Generators, 2021), seeded by SplitMix64.
 ///
 /// Each walk has its own generator, derived from the seed and the walk's number, so the walk depends on nothing else.
-public struct RandomSource {
+package struct RandomSource {
   @usableFromInline var words: (UInt64, UInt64, UInt64, UInt64)
 
-  public init(seed: Int, walk: Int) {
+  package init(seed: Int, walk: Int) {
     // Mix twice, or different seeds would produce the same walks in a different order.
     var state = mix(mix(0x9E37_79B9_7F4A_7C15, UInt64(truncatingIfNeeded: seed)), UInt64(truncatingIfNeeded: walk))
     func next() -> UInt64 {
@@ -18,7 +18,7 @@ public struct RandomSource {
   }
 
   @inlinable @inline(__always)
-  public mutating func next() -> UInt64 {
+  package mutating func next() -> UInt64 {
     let product = words.1 &* 5
     let result = (product &<< 7 | product &>> 57) &* 9
     let shifted = words.1 &<< 17
@@ -33,11 +33,11 @@ public struct RandomSource {
 
   /// A random number from 0 to `count - 1`. The probabilities of two numbers differ by at most `count` in 2⁶⁴.
   @inlinable @inline(__always)
-  public mutating func below(_ count: Int) -> Int {
+  package mutating func below(_ count: Int) -> Int {
     Int(truncatingIfNeeded: next().multipliedFullWidth(by: UInt64(truncatingIfNeeded: count)).high)
   }
 
   /// A random number that is at least 0 and less than 1.
   @inlinable @inline(__always)
-  public mutating func fraction() -> Double { Double(next() &>> 11) * 0x1p-53 }
+  package mutating func fraction() -> Double { Double(next() &>> 11) * 0x1p-53 }
 }

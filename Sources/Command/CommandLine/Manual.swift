@@ -27,7 +27,6 @@ enum Manual {
     "historyobjects": ("Histories", "Your own data type"), "checkpoints": ("LargeSearches", "Checkpoints"),
     "cluster": ("LargeSearches", "Many machines"), "search": ("Engine", "The search"),
     "selfcheck": ("Compilation", "Self-checks"), "representation": ("Storage", "States as bytes"),
-    "sieve": ("Tables", nil),
   ]
 
   /// The groups of pages, read from the manual's index, which holds the only list of them.

@@ -4,7 +4,7 @@ extension Run {
   /// The results as JUnit XML, in the dialect that Jenkins, GitLab and GitHub Actions read. Each file is a suite and
   /// each model a case. An inconclusive result is an error, so that nobody mistakes it for a pass. A model or a
   /// property that was skipped or never evaluated is a skipped case.
-  public var junit: String {
+  package var junit: String {
     let modelsByFile = Dictionary(grouping: models, by: \.specification)
     let gapsByFile = Dictionary(grouping: gaps, by: \.file)
     let files = (models.map(\.specification) + gaps.map(\.file)).groups { $0 }.map(\.key)

@@ -6,7 +6,7 @@ extension Run {
   ///
   /// - Parameter limit: The maximum size in bytes. Parts that do not fit are left out, starting with the property
   ///   tables.
-  public func markdown(limit: Int = .max) -> String {
+  package func markdown(limit: Int = .max) -> String {
     let head = "| model | result | states | time |\n|---|---|--:|--:|\n"
     // Reserve 60 bytes for the last line, which says how much was left out.
     var room = limit - head.utf8.count - 60

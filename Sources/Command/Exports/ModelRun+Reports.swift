@@ -3,7 +3,7 @@ import DistCheckReporting
 
 extension ModelRun {
   /// The result of a search.
-  public init(_ report: Report, replayCommand: String? = nil, resumeCommand: String? = nil) {
+  package init(_ report: Report, replayCommand: String? = nil, resumeCommand: String? = nil) {
     specification = report.specification
     model = report.model
     constants = report.constants
@@ -106,7 +106,7 @@ extension ModelRun {
   }
 
   /// The result of a simulation.
-  public init(_ report: SimulationReport, replayCommand: String? = nil) {
+  package init(_ report: SimulationReport, replayCommand: String? = nil) {
     specification = report.specification
     model = report.model
     constants = report.constants
@@ -166,7 +166,7 @@ extension ModelRun {
   }
 
   /// The result for a model or file that could not be checked.
-  public init(_ model: RunEvent.NotChecked) {
+  package init(_ model: RunEvent.NotChecked) {
     specification = model.specification
     self.model = model.model
     constants = model.constants
@@ -185,7 +185,7 @@ extension ModelRun {
   }
 
   /// A replayed execution.
-  public init(_ replay: RunEvent.Replay) {
+  package init(_ replay: RunEvent.Replay) {
     specification = replay.specification
     model = replay.model
     status = .passed

@@ -8,7 +8,7 @@ extension Run {
 
   /// One line for each problem, in a compiler's format, for the problem matchers of editors:
   /// `Specs/raft.swift:120: error: two terms: violates "one leader"`.
-  public var problems: [String] {
+  package var problems: [String] {
     findings.map { model, finding in
       "\(finding.source(in: model)):\(finding.line ?? 1): \(finding.level): \(finding.text(in: model))".visible()
     }
@@ -16,7 +16,7 @@ extension Run {
 
   /// The findings as a GitLab Code Quality report, which merge requests show next to the source lines. The format is a
   /// subset of Code Climate's.
-  public var codeQuality: String {
+  package var codeQuality: String {
     let issues = findings.map { model, finding -> JSON in
       let lines = JSON.object(["begin": .integer(max(1, finding.line ?? 1))])
       return .object([
@@ -31,7 +31,7 @@ extension Run {
 
   /// The findings as GitHub Actions workflow commands, one per line. GitHub shows them at their lines in the changed
   /// files.
-  public var annotations: [String] {
+  package var annotations: [String] {
     func escaped(_ text: String) -> String { text.replacingScalars(["%": "%25", "\r": "%0D", "\n": "%0A"]) }
     func property(_ text: String) -> String { escaped(text.visible()).replacingScalars([":": "%3A", ",": "%2C"]) }
     return findings.map { model, finding in

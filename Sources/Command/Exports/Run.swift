@@ -1,9 +1,9 @@
 import DistCheckReporting
 
 /// The results of one run of the command, from which all exported files are made.
-public struct Run {
+package struct Run {
   /// The models, in the order in which they were checked.
-  public var models: [ModelRun] = []
+  package var models: [ModelRun] = []
   /// The work that was skipped or never evaluated without failing the run. Missing work that does fail the run is
   /// listed in `models`.
   package var gaps: [Ledger.Gap] = []
@@ -11,22 +11,22 @@ public struct Run {
   /// Makes the HTML page, for results that `HTMLPage` cannot show, such as the events of a log.
   package var makePage: (() -> String)?
 
-  public init() {}
+  package init() {}
 
   /// The models that did not pass.
-  public var failures: [ModelRun] { models.filter { $0.status != .passed } }
+  package var failures: [ModelRun] { models.filter { $0.status != .passed } }
 
   /// The counterexample to use in formats that hold only one. It belongs to the first unexpected result, or else to the
   /// first model that has one. A scenario is used only if there is no other trace.
-  public var trace: Exhibit? {
+  package var trace: Exhibit? {
     let firsts = (failures + models).compactMap(\.exhibits.first)
     return firsts.first { !$0.isScenario } ?? firsts.first
   }
 }
 
 /// The outcome of one model, whether it was searched, simulated, or could not be checked.
-public struct ModelRun {
-  public enum Status: String {
+package struct ModelRun {
+  package enum Status: String {
     /// Everything is as expected. This includes an expected violation.
     case passed
     case failed
@@ -35,64 +35,64 @@ public struct ModelRun {
     case notChecked = "not checked"
   }
 
-  public struct Property {
-    public var name: String
-    public var kind: String
-    public var verdict: String
-    public var line: Int?
+  package struct Property {
+    package var name: String
+    package var kind: String
+    package var verdict: String
+    package var line: Int?
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
-  public struct Action {
-    public var name: String
-    public var line: Int
+  package struct Action {
+    package var name: String
+    package var line: Int
     /// The kind of fault, if the action is a fault.
-    public var fault: String?
+    package var fault: String?
     /// How often the action was enabled. `taken` counts how often it was taken, and `newStates` how often it led to a
     /// new state, if that is known.
-    public var enabled: Int
-    public var taken: Int
-    public var newStates: Int?
+    package var enabled: Int
+    package var taken: Int
+    package var newStates: Int?
     /// Whether the action was never enabled, although it should have been.
-    public var isIdle: Bool
+    package var isIdle: Bool
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
   /// The path of the file, as it was given.
-  public var specification: String
+  package var specification: String
   /// The model's name, or nil if the whole file could not be checked.
-  public var model: String?
-  public var constants: [JSON.Member] = []
+  package var model: String?
+  package var constants: [JSON.Member] = []
   /// In a sweep, the constants that differ from those of the model: `servers=5`.
-  public var variation = ""
+  package var variation = ""
   var settings: [(name: String, value: String)] = []
   var quantities: [Quantity] = []
   /// The data for the table of properties. It is set only for a search.
   var result: FileResults.Model?
-  public var status: Status
+  package var status: Status
   /// Whether the model passed because it has the violation that it expects. A tick would wrongly suggest "holds".
   var failsAsExpected = false
   /// Whether a signal caused the model to be skipped, or an option skipped the property that it is expected to violate.
   var isOpen = false
   /// The verdict as text, such as `violates "consistent" (as expected)`.
-  public var verdict: String
+  package var verdict: String
   /// The statistics, and further remarks.
-  public var remarks: [String] = []
-  public var seconds = 0.0
+  package var remarks: [String] = []
+  package var seconds = 0.0
   /// The number of distinct states, for a search.
-  public var states: Int?
-  public var properties: [Property] = []
-  public var actions: [Action] = []
-  public var findings: [Finding] = []
-  public var exhibits: [Exhibit] = []
+  package var states: Int?
+  package var properties: [Property] = []
+  package var actions: [Action] = []
+  package var findings: [Finding] = []
+  package var exhibits: [Exhibit] = []
 
   /// The model's name, followed by its constants in a sweep: `two terms`, or `two terms, servers=5`.
-  public var label: String? { model.map { variation.isEmpty ? $0 : "\($0), \(variation)" } }
+  package var label: String? { model.map { variation.isEmpty ? $0 : "\($0), \(variation)" } }
 
   /// The file and the label, such as `Specs/raft.swift: two terms`.
-  public var title: String { label.map { "\(specification): \($0)" } ?? specification }
+  package var title: String { label.map { "\(specification): \($0)" } ?? specification }
 
   func path(of companion: String?) -> String { String((companion ?? specification).trimmingPrefix("./")) }
 
@@ -100,13 +100,13 @@ public struct ModelRun {
 }
 
 /// A problem, with a source location at which an editor can show it.
-public struct Finding {
+package struct Finding {
   /// The kind of problem: `always`, `deadlock`, `temporal`, `fault`, `expectation`, `driver`, `log`, `history`,
   /// `inconclusive`, `not-checked`.
-  public var rule: String
-  public var message: String
-  public var line: Int?
-  public var trace: Report.Trace?
+  package var rule: String
+  package var message: String
+  package var line: Int?
+  package var trace: Report.Trace?
   /// Lines that follow the trace.
   var details: [String] = []
   /// The file that contains `line`, or nil if that is the specification's main file.
@@ -115,7 +115,7 @@ public struct Finding {
   var repetition: Int = 0
 
   /// Whether the check found no violation, but was incomplete or may have missed a deadlock.
-  public var isWarning: Bool { rule == "inconclusive" }
+  package var isWarning: Bool { rule == "inconclusive" }
   var level: String { isWarning ? "warning" : "error" }
 
   func source(in model: ModelRun) -> String { file ?? model.specification }
@@ -125,16 +125,16 @@ public struct Finding {
 
 /// An execution to show in a report: a counterexample, a witness that the user asked for, or a scenario that ran as
 /// written.
-public struct Exhibit {
+package struct Exhibit {
   /// What the execution shows, such as `violates "consistent"`.
-  public var title: String
-  public var specification: String
-  public var model: String
-  public var trace: Report.Trace
+  package var title: String
+  package var specification: String
+  package var model: String
+  package var trace: Report.Trace
   /// Remarks below the trace: why the last step fails, and which fairness would exclude the behaviour.
-  public var remarks: [String] = []
+  package var remarks: [String] = []
   /// The command that replays the execution.
-  public var replayCommand: String?
+  package var replayCommand: String?
   /// The expectation of a scenario with these steps, as Swift source: `.deadlocks`.
   var outcome: String?
   var isScenario = false

@@ -1,15 +1,15 @@
 import DistCheckReporting
 
 /// Collects the results of a run, for the files that are written at its end.
-public final class RunRecorder: Recorder {
-  public private(set) var run = Run()
+package final class RunRecorder: Recorder {
+  package private(set) var run = Run()
   package var failsUnnoticedMutants = false
 
   package var ledger: Ledger = Ledger()
 
-  public init() {}
+  package init() {}
 
-  public func record(_ event: RunEvent) {
+  package func record(_ event: RunEvent) {
     switch event {
     case .checked(let report, let context):
       var model = ModelRun(report, replayCommand: context.replayCommand, resumeCommand: context.resumeCommand)

@@ -19,7 +19,7 @@ extension Run {
   /// that steps through the declarations of its actions, with the state after each step.
   ///
   /// The file stays within GitHub's limits, and says what it had to leave out to do so.
-  public func sarif(version: String) -> String { sarif(version: version, limits: SARIFLimits()) }
+  package func sarif(version: String) -> String { sarif(version: version, limits: SARIFLimits()) }
 
   package func sarif(version: String, limits: SARIFLimits) -> String {
     let all = findings

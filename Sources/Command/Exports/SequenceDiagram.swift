@@ -2,18 +2,18 @@ import DistCheckKernel
 import DistCheckReporting
 
 /// An execution as processes and the messages between them.
-public struct SequenceDiagram: Equatable {
-  public struct Message: Equatable {
-    public var text: String
+package struct SequenceDiagram: Equatable {
+  package struct Message: Equatable {
+    package var text: String
     /// The sender and the receiver, as indices into `processes`.
-    public var sender: Int
-    public var receiver: Int
+    package var sender: Int
+    package var receiver: Int
     /// The indices of the steps that send and receive the message. `receivedAt` is nil if the trace ends before the
     /// message is received.
-    public var sentAt: Int
-    public var receivedAt: Int?
+    package var sentAt: Int
+    package var receivedAt: Int?
     /// Whether the message is lost, rather than delivered, by the step that removes it from the network.
-    public var isLost = false
+    package var isLost = false
 
     /// A note that says when the message was sent, for diagrams that draw it at its arrival. Nil unless other steps
     /// happened in between.
@@ -21,17 +21,17 @@ public struct SequenceDiagram: Equatable {
   }
 
   /// The processes: everything that takes a step, or sends or receives a message.
-  public private(set) var processes: [String] = []
+  package private(set) var processes: [String] = []
   /// The name of each process with its roles, such as `customer c0`. The roles are omitted if the name already shows
   /// them.
   private(set) var headings: [String] = []
   /// The process that takes each step; nil if there is none, or if it is unknown.
-  public private(set) var owners: [Int?] = []
+  package private(set) var owners: [Int?] = []
   /// The messages, in the order in which they were sent.
-  public private(set) var messages: [Message] = []
+  package private(set) var messages: [Message] = []
 
   /// Builds the diagram of a trace. The running time is quadratic in the number of messages.
-  public init(_ trace: Report.Trace) {
+  package init(_ trace: Report.Trace) {
     let interactions = trace.steps.map(\.interaction)
     var participants: [String?] = []
     for interaction in interactions {

@@ -15,7 +15,7 @@ extension Checker {
   ///   - budget: Further bounds, for example on each kind.
   /// - Returns: The first result with a violation, or the last result if there is none. Its `faults` property names
   ///   each bound that prevented a fault.
-  public func checkWithFewestFaults(limit: Int, within budget: FaultBudget = .unlimited) -> CheckResult {
+  package func checkWithFewestFaults(limit: Int, within budget: FaultBudget = .unlimited) -> CheckResult {
     let start = ContinuousClock.now
     let kinds = system.faultKinds
     let limit = min(limit, budget.total)

@@ -6,7 +6,7 @@ extension Checker {
   /// - Returns: The trace and the names of the properties that its last state or step violates, or the evaluation error
   ///   that ended it.
   /// - Throws: `ReplayFailure` if the token does not fit the system.
-  public func replay(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
+  package func replay(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
     let token = try system.upgraded(token)
     guard system.reductions.erasure != nil || system.reductions.abstractView != nil else {
       return try replayExactly(token)
@@ -82,10 +82,10 @@ extension Checker {
   }
 }
 
-public struct Replay {
-  public var trace: Trace
+package struct Replay {
+  package var trace: Trace
   /// The invariants that are false in the last state, and the step properties that the last step violates. If there are
   /// none and the last state is a deadlock, this contains only "deadlock".
-  public var violated: [String]
-  public var fault: EvaluationError?
+  package var violated: [String]
+  package var fault: EvaluationError?
 }

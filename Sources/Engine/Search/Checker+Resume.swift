@@ -9,7 +9,7 @@ extension Checker {
   /// the checkpoint comes from a release that missed some steps of programs, or some orders of messages.
   ///
   /// - Throws: `FileError` if the checkpoint is incomplete or belongs to another system.
-  public func resume(from folder: String) throws(FileError) -> CheckResult {
+  package func resume(from folder: String) throws(FileError) -> CheckResult {
     guard CheckpointFile.isOurs(CheckpointFile.path(in: folder)) != nil else {
       throw FileError(folder, reason: "there is no checkpoint here")
     }

@@ -21,7 +21,7 @@ extension Checker {
   ///   that say that something eventually becomes true. If the list is empty, all such properties are used, but the
   ///   temporal ones do not count as competing outcomes.
   /// - Throws: `OutcomesFailure`.
-  public func outcomes(of names: [String], isStopped: () -> Bool) throws(OutcomesFailure) -> Outcomes {
+  package func outcomes(of names: [String], isStopped: () -> Bool) throws(OutcomesFailure) -> Outcomes {
     let analysis = OutcomeAnalysis(system, bounds: bounds) { system in
       var checker = self
       checker.system = system
@@ -33,7 +33,7 @@ extension Checker {
 
 extension TransitionSystem {
   /// Returns whether some execution violates the named property, or nil if a search within these limits cannot tell.
-  public func isViolated(_ name: String, maxStates: Int, timeout: Duration) -> Bool? {
+  package func isViolated(_ name: String, maxStates: Int, timeout: Duration) -> Bool? {
     isViolated(name, maxStates: maxStates, timeout: timeout, search: Checker.search)
   }
 }
@@ -41,7 +41,7 @@ extension TransitionSystem {
 extension GuidedExecution {
   /// Searches from the current state for a violation of a property, or for a witness of a `sometimes` or `possible`
   /// property.
-  public func search(for predicate: PropertyTable.Predicate, bounds: Bounds) -> Search {
+  package func search(for predicate: PropertyTable.Predicate, bounds: Bounds) -> Search {
     var fault: CheckResult.Fault?
     return search(for: predicate, bounds: bounds, fault: &fault)
   }

@@ -5,14 +5,14 @@ import DistCheckRuntime
 import DistCheckSystem
 
 /// Explores the states of a transition system and checks its properties.
-public struct Checker {
-  public var system: TransitionSystem
-  public var bounds: Bounds
-  public var options: SearchOptions
+package struct Checker {
+  package var system: TransitionSystem
+  package var bounds: Bounds
+  package var options: SearchOptions
   /// The names of the `sometimes` properties for which the result should include a shortest witness.
-  public var wantedWitnesses: Set<String>
+  package var wantedWitnesses: Set<String>
   /// Called about twice a second.
-  public var onProgress: ((Progress) -> Void)?
+  package var onProgress: ((Progress) -> Void)?
   /// The ranks of a distributed search. This checker runs on rank 0, and the other ranks call `follow`.
   package var world: Communicator?
   /// Whether the caller runs more checks after a successful search. If so, the caller removes the checkpoint.
@@ -25,7 +25,7 @@ public struct Checker {
   var choosesLateRequests: Bool = true
   private var onRemovable: ((@escaping () -> Void) -> Void)?
 
-  public init(
+  package init(
     _ system: TransitionSystem, bounds: Bounds = Bounds(), options: SearchOptions = SearchOptions(),
     wantedWitnesses: Set<String> = [], onProgress: ((Progress) -> Void)? = nil
   ) {
@@ -58,7 +58,7 @@ public struct Checker {
   ///
   /// With `options.lossy`, the search may miss states. The verdict is then never `holds`, counterexamples are real but
   /// may not be the shortest, and counts can vary between runs with several threads.
-  public func check() -> CheckResult {
+  package func check() -> CheckResult {
     // A check can start further searches, which need not repeat the test for hidden inputs.
     var checker = self
     checker.system = system.withoutHiddenInputTest

@@ -8,11 +8,11 @@ import DistCheckSystem
 ///
 /// Properties, deadlocks, the state constraint and faults mean the same as in the exhaustive search. A finding is
 /// replayed through the specification before it is returned.
-public struct Simulation {
-  public var system: TransitionSystem
-  public var options: SimulationOptions
+package struct Simulation {
+  package var system: TransitionSystem
+  package var options: SimulationOptions
   /// Called about twice a second with the numbers of walks and steps so far, and the elapsed time.
-  public var onProgress: ((_ walks: Int, _ steps: Int, _ elapsed: Duration) -> Void)?
+  package var onProgress: ((_ walks: Int, _ steps: Int, _ elapsed: Duration) -> Void)?
   /// Looks for lassos. Without it, temporal properties are not checked.
   package var lassoSearch: SearchFunction?
   /// The number of steps that the paths to rare states may have in total. Tests lower it.
@@ -21,7 +21,7 @@ public struct Simulation {
   /// only if nothing else in the process uses the pool during the simulation.
   package var maxPoolBytes: Int?
 
-  public init(
+  package init(
     _ system: TransitionSystem, _ options: SimulationOptions = SimulationOptions(),
     onProgress: ((_ walks: Int, _ steps: Int, _ elapsed: Duration) -> Void)? = nil
   ) {
@@ -33,7 +33,7 @@ public struct Simulation {
   /// Walks until there is a finding, all walks are done, or a timeout or a signal stops the simulation.
   ///
   /// If several walks have findings, the one with the lowest number is reported.
-  public func run() -> SimulationResult { SystemThread.withLargeStack(walk) }
+  package func run() -> SimulationResult { SystemThread.withLargeStack(walk) }
 
   private func walk() -> SimulationResult {
     let start = ContinuousClock.now

@@ -6,7 +6,7 @@ extension StateDiagram {
   ///   - fields: The fields by which states are merged, named as in traces. A name without an index covers all parts of
   ///     the field. An empty array means all fields.
   ///   - limit: The maximum number of states.
-  public init(of system: TransitionSystem, by fields: [String], limit: Int) throws(Obstacle) {
+  package init(of system: TransitionSystem, by fields: [String], limit: Int) throws(Obstacle) {
     self.init()
     let graph = try Self.graph(system, limit)
 
@@ -60,7 +60,7 @@ extension StateDiagram {
 
   /// A diagram with one node for each action. Edges lead to the actions that it newly enables, and to those that it
   /// disables.
-  public init(ofActionsOf system: TransitionSystem, limit: Int) throws(Obstacle) {
+  package init(ofActionsOf system: TransitionSystem, limit: Int) throws(Obstacle) {
     self.init()
     let graph = try Self.graph(system, limit)
     let enabled = (0..<graph.count).map { Set(graph.edges(from: $0).lazy.map { Int($0.action) }) }

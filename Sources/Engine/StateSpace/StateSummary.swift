@@ -5,13 +5,13 @@ import DistCheckRuntime
 /// Hashes of the reachable states and transitions of a small system, for comparison with another version of the system.
 ///
 /// The hashes do not depend on the order in which the specification declares fields and enum cases.
-public struct StateSummary {
+package struct StateSummary {
   /// Names of fields, as traces show them.
-  public var fields: [String]
+  package var fields: [String]
   /// A hash of each state's printed form, in breadth-first order.
-  public var states: [UInt64]
+  package var states: [UInt64]
   /// A hash of each transition: state, action with arguments, state.
-  public var transitions: [UInt64]
+  package var transitions: [UInt64]
   /// How many of the first states are initial states.
   package var initialCount: Int
 
@@ -20,7 +20,7 @@ public struct StateSummary {
   ///   - limit: The maximum number of states.
   /// - Returns: Nil if there are more states, if the specification has an evaluation error, or if the search is
   ///   interrupted.
-  public init?(of system: TransitionSystem, fields wanted: Set<String>?, limit: Int) {
+  package init?(of system: TransitionSystem, fields wanted: Set<String>?, limit: Int) {
     guard let graph = try? StateGraph(system, limit: limit, isStopped: { ce_interrupted() }) else { return nil }
     self.init(of: graph, fields: wanted)
   }
@@ -69,7 +69,7 @@ public struct StateSummary {
   }
 
   /// A shortest path to one of the states.
-  public static func trace(to state: Int, of system: TransitionSystem) -> Trace? {
+  package static func trace(to state: Int, of system: TransitionSystem) -> Trace? {
     guard let graph = try? StateGraph(system), state < graph.count else { return nil }
     return try? Trace(graph.path(to: state), of: system)
   }

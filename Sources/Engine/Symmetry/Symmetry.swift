@@ -4,7 +4,7 @@ import DistCheckKernel
 ///
 /// The group is the product of the permutation groups of the kinds. It acts on everything that contains an identity of
 /// those kinds or is indexed by one. Only the types are used to determine that.
-public struct Symmetry {
+package struct Symmetry {
   /// The kinds that can be permuted: those that are interchangeable and have more than one identity.
   package let kinds: [Layout.IdentityKind]
   /// For each kind, the number of its first identity in the numbering across all kinds.
@@ -27,7 +27,7 @@ public struct Symmetry {
   /// A copy of `TransitionSystem.Reductions.isRefinedOnly`.
   package var isRefinedOnly = false
 
-  public init(_ system: TransitionSystem) {
+  package init(_ system: TransitionSystem) {
     self.init(system.layout, kinds: system.interchangeable)
     isRefinedOnly = system.reductions.isRefinedOnly
   }
@@ -69,7 +69,7 @@ public struct Symmetry {
   var isSmallGroup: Bool { permutationCount <= 720 }
 
   /// The number of permutations, which is the product of the factorials of the kinds' sizes.
-  public var permutationCount: Double {
+  package var permutationCount: Double {
     kinds.reduce(1) { $0 * (1...$1.count).reduce(1) { $0 * Double($1) } }
   }
 

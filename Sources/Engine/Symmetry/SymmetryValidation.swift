@@ -70,7 +70,7 @@ private struct SymmetryValidation {
 extension Layout {
   /// A kind of identity under which the value is not symmetric, or nil if no swap changes it. The value has `words`
   /// words.
-  public func kindThatMatters(in value: [UInt64], among kinds: [IdentityKind]) -> IdentityKind? {
+  package func kindThatMatters(in value: [UInt64], among kinds: [IdentityKind]) -> IdentityKind? {
     SymmetryValidation(kinds: kinds).kindThatMatters(in: value, of: self)
   }
 
@@ -79,7 +79,7 @@ extension Layout {
   /// `catchingTraps`.
   ///
   /// - Parameter willAsk: Called with the name of each type before its code runs.
-  public func typeThatCannotBePermuted(
+  package func typeThatCannotBePermuted(
     among kinds: [IdentityKind], willAsk: (String) -> Void
   ) -> (type: String, reason: String)? {
     SymmetryValidation(kinds: kinds).typeThatCannotBePermuted(in: self, willAsk: willAsk)

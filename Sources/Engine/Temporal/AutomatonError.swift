@@ -1,12 +1,12 @@
 /// The reason why a formula could not be translated into an automaton.
-public enum AutomatonError: Error, Hashable, CustomStringConvertible {
+package enum AutomatonError: Error, Hashable, CustomStringConvertible {
   case atom(Int)
   case marks
   case states
   case transitions
   case size
 
-  public var description: String {
+  package var description: String {
     switch self {
     case .atom: "the formula has more than 64 predicates"
     case .marks: "the formula has more than 64 different eventualities"

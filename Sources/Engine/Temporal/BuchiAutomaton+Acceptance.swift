@@ -1,6 +1,6 @@
 extension BuchiAutomaton {
   /// Whether the automaton accepts the word that begins with `stem` and repeats `loop` forever.
-  public func accepts(stem: [UInt64], loop: [UInt64]) -> Bool {
+  package func accepts(stem: [UInt64], loop: [UInt64]) -> Bool {
     precondition(!loop.isEmpty, "a lasso must have a loop")
     let word = stem + loop
     var starts: [Int] = []
@@ -11,7 +11,7 @@ extension BuchiAutomaton {
   }
 
   /// Whether the word `letter^ω` is accepted from a state.
-  public func accepts(constant letter: UInt64, from state: Int) -> Bool {
+  package func accepts(constant letter: UInt64, from state: Int) -> Bool {
     accepts([letter], restart: 0, from: [state])
   }
 

@@ -11,7 +11,7 @@ extension BuchiAutomaton {
   ///
   /// - Parameter entryAtoms: The atoms that entries may test.
   /// - Returns: Nil if the recurring part would accept every word.
-  public func recurring(entryAtoms: UInt64 = .max) -> BuchiAutomaton? {
+  package func recurring(entryAtoms: UInt64 = .max) -> BuchiAutomaton? {
     let components = AutomatonComponents(states)
     let kept = states.indices.filter { components.isAccepting(components.of[$0], allMarks) }
     let acceptsAll = kept.contains { state in
@@ -41,12 +41,12 @@ extension BuchiAutomaton {
   }
 
   /// Whether a product search can start from every system state, regardless of the path that leads to it.
-  public var pairsAll: Bool { entersAnywhere || readsEveryWord }
+  package var pairsAll: Bool { entersAnywhere || readsEveryWord }
 
   /// Whether the automaton has a single state, and can read every word from its first letter.
-  public var readsEveryWord: Bool { isTotal && entries.contains { $0.cube == .all } }
+  package var readsEveryWord: Bool { isTotal && entries.contains { $0.cube == .all } }
 
   /// Whether there is a single state, with a transition to itself for every letter. Only the marks then distinguish
   /// words.
-  public var isTotal: Bool { states.count == 1 && Cube.all.isCovered(by: states[0].map(\.cube)) }
+  package var isTotal: Bool { states.count == 1 && Cube.all.isCovered(by: states[0].map(\.cube)) }
 }

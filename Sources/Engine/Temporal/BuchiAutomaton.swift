@@ -33,23 +33,23 @@
 /// p U q                two states, one mark
 /// G (p → F q)          two states, one mark
 /// ```
-public struct BuchiAutomaton: Hashable, Sendable {
-  public struct Transition: Hashable, Sendable {
-    public var target: Int
+package struct BuchiAutomaton: Hashable, Sendable {
+  package struct Transition: Hashable, Sendable {
+    package var target: Int
     /// The atoms that must be true.
-    public var positive: UInt64
+    package var positive: UInt64
     /// The atoms that must be false.
-    public var negative: UInt64
-    public var marks: UInt64
+    package var negative: UInt64
+    package var marks: UInt64
 
-    public init(target: Int, positive: UInt64, negative: UInt64, marks: UInt64) {
+    package init(target: Int, positive: UInt64, negative: UInt64, marks: UInt64) {
       self.target = target
       self.positive = positive
       self.negative = negative
       self.marks = marks
     }
 
-    @inlinable public func admits(_ letter: UInt64) -> Bool {
+    @inlinable package func admits(_ letter: UInt64) -> Bool {
       letter & positive == positive && letter & negative == 0
     }
   }
@@ -57,30 +57,30 @@ public struct BuchiAutomaton: Hashable, Sendable {
   /// A starting point for runs. A run can begin in `state` if the first letter satisfies the cube.
   ///
   /// The state's own transition has to admit the first letter as well.
-  public struct Entry: Hashable, Sendable {
-    public var state: Int
-    public var positive: UInt64
-    public var negative: UInt64
+  package struct Entry: Hashable, Sendable {
+    package var state: Int
+    package var positive: UInt64
+    package var negative: UInt64
 
-    public init(state: Int, positive: UInt64, negative: UInt64) {
+    package init(state: Int, positive: UInt64, negative: UInt64) {
       self.state = state
       self.positive = positive
       self.negative = negative
     }
 
-    @inlinable public func admits(_ letter: UInt64) -> Bool {
+    @inlinable package func admits(_ letter: UInt64) -> Bool {
       letter & positive == positive && letter & negative == 0
     }
   }
 
   /// The outgoing transitions of each state.
-  public var states: [[Transition]]
+  package var states: [[Transition]]
   /// The number of marks. A run is accepting if it sees each mark infinitely often. Mark k is bit k of a transition's
   /// `marks`.
-  public var markCount: Int
-  public var entries: [Entry]
+  package var markCount: Int
+  package var entries: [Entry]
   /// Whether a run can begin at any position of the word, which puts an `eventually` around the automaton's formula.
-  public var entersAnywhere = false
+  package var entersAnywhere = false
 
   /// The automaton that accepts exactly the words that satisfy the formula.
   ///
@@ -89,7 +89,7 @@ public struct BuchiAutomaton: Hashable, Sendable {
   /// - Parameter entryAtoms: A bit mask of the atoms that the cubes of entries may test.
   /// - Throws: `AutomatonError` if an atom's number exceeds 63, or if before simplification there are more than 64
   ///   eventualities, 4,096 states, 1,024 transitions from one state, or 20,000 transitions in total.
-  public init(_ formula: LTL, entryAtoms: UInt64 = .max) throws(AutomatonError) {
+  package init(_ formula: LTL, entryAtoms: UInt64 = .max) throws(AutomatonError) {
     try self.init(formula, entryAtoms: entryAtoms, maxSimplified: 4096)
   }
 

@@ -1,9 +1,10 @@
 extension LTL: CustomStringConvertible {
   /// The formula in the notation of Spot and of Spin's `-f`, with atoms `p0`, `p1`, ….
-  public var description: String { text(nested: false) { "p\($0)" } }
+  @usableFromInline package var description: String { text(nested: false) { "p\($0)" } }
 
   /// The formula in the notation of `description`, with the given names for its atoms.
-  public func description(atoms: [String]) -> String {
+  @usableFromInline
+  package func description(atoms: [String]) -> String {
     text(nested: false) { atoms.indices.contains($0) ? atoms[$0] : "p\($0)" }
   }
 

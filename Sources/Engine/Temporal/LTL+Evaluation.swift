@@ -8,13 +8,15 @@ extension LTL {
   ///   - stem: Letters, as masks of the atoms that are true: atom k is bit k.
   ///   - loop: The letters of the loop. There must be at least one.
   /// - Complexity: The size of the formula times the length of the lasso.
-  public func holds(stem: [UInt64], loop: [UInt64]) -> Bool {
+  @usableFromInline
+  package func holds(stem: [UInt64], loop: [UInt64]) -> Bool {
     precondition(!loop.isEmpty, "a lasso must have a loop")
     return values(on: stem + loop, restart: stem.count)[0]
   }
 
   /// The value of a formula without temporal operators, which depends only on the first letter.
-  public func value(_ letter: UInt64) -> Bool {
+  @usableFromInline
+  package func value(_ letter: UInt64) -> Bool {
     switch self {
     case .constant(let value): value
     case .atom(let atom): letter >> UInt64(atom) & 1 == 1

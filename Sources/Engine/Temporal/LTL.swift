@@ -1,7 +1,8 @@
 /// A formula of linear temporal logic over numbered atoms.
 ///
 /// Pnueli, "The temporal logic of programs", FOCS 1977; `release` is the dual of `until`.
-public indirect enum LTL: Hashable, Sendable {
+@usableFromInline
+package indirect enum LTL: Hashable, Sendable {
   case constant(Bool)
   case atom(Int)
   case not(LTL)
@@ -17,29 +18,32 @@ public indirect enum LTL: Hashable, Sendable {
 }
 
 extension LTL {
-  public static func always(_ formula: LTL) -> LTL { .release(.constant(false), formula) }
+  @usableFromInline
+  package static func always(_ formula: LTL) -> LTL { .release(.constant(false), formula) }
 
-  public static func eventually(_ formula: LTL) -> LTL { .until(.constant(true), formula) }
+  @usableFromInline
+  package static func eventually(_ formula: LTL) -> LTL { .until(.constant(true), formula) }
 
-  public static func implies(_ premise: LTL, _ conclusion: LTL) -> LTL { .or(.not(premise), conclusion) }
+  package static func implies(_ premise: LTL, _ conclusion: LTL) -> LTL { .or(.not(premise), conclusion) }
 
-  public static func iff(_ left: LTL, _ right: LTL) -> LTL {
+  package static func iff(_ left: LTL, _ right: LTL) -> LTL {
     .or(.and(left, right), .and(.not(left), .not(right)))
   }
 
   /// Whenever the first holds, the second holds then or later.
-  public static func leadsTo(_ premise: LTL, _ conclusion: LTL) -> LTL {
+  package static func leadsTo(_ premise: LTL, _ conclusion: LTL) -> LTL {
     .always(.implies(premise, .eventually(conclusion)))
   }
 
   /// Like `until`, but also true if the first formula holds forever.
-  public static func weakUntil(_ left: LTL, _ right: LTL) -> LTL { .release(right, .or(left, right)) }
+  @usableFromInline
+  package static func weakUntil(_ left: LTL, _ right: LTL) -> LTL { .release(right, .or(left, right)) }
 
   /// The negation in negation normal form, in which `not` is applied only to atoms.
-  public var negated: LTL { normalForm(negating: true) }
+  package var negated: LTL { normalForm(negating: true) }
 
   /// Whether no temporal operator occurs, so that the first letter decides.
-  public var isPropositional: Bool {
+  package var isPropositional: Bool {
     switch self {
     case .constant, .atom: true
     case .not(let formula): formula.isPropositional
@@ -49,7 +53,7 @@ extension LTL {
   }
 
   /// A bit mask of the atoms in the formula. There are at most 64.
-  public var atoms: UInt64 {
+  @usableFromInline package var atoms: UInt64 {
     switch self {
     case .constant: 0
     case .atom(let atom): 1 << UInt64(atom)

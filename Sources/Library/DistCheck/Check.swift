@@ -23,7 +23,7 @@ public typealias Trace = DistCheckKernel.Trace
 /// - Returns: The verdict, counts, coverage and counterexample.
 /// - Throws: `SpecificationError` if the specification cannot be checked as written.
 @inlinable @inline(__always)
-public func check<S: ValueSpecification>(
+public func check<S: Specification>(
   _ specification: S, bounds: Bounds = Bounds()
 ) throws(SpecificationError) -> CheckResult {
   try check(Model("", specification), bounds: bounds).noting(ignored: { S.models })

@@ -69,7 +69,7 @@ public protocol Driver {
 ///
 /// Use it in tests: `#expect(try drive(Lock<3>(), LockDriver()).agrees)`.
 @inlinable @inline(__always)
-public func drive<S: ValueSpecification>(
+public func drive<S: Specification>(
   _ specification: S, _ driver: some Driver, _ options: DriveOptions = DriveOptions()
 )
   throws -> DriveReport

@@ -18,7 +18,7 @@ public typealias SimulationStrategy = DistCheckKernel.SimulationStrategy
 /// A walk remembers only a 64-bit hash of each state, so it can mistake a new state for a visited one. It does not run
 /// the self-check for canonical bytes.
 @inlinable @inline(__always)
-public func simulate<S: ValueSpecification>(
+public func simulate<S: Specification>(
   _ specification: S, _ options: SimulationOptions
 ) throws(SpecificationError) -> SimulationResult {
   simulate(system: try specification.lowered().requiringFaultsOfTransports(), options)

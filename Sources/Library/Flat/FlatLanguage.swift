@@ -23,7 +23,7 @@ public struct FlatConstant {
 // MARK: Messages
 
 /// Stands for `NetworkMessage`, and tells a network that the bytes of a message may be handles.
-public protocol FlatMessage: ValueMessage {}
+public protocol FlatMessage: NetworkMessage {}
 
 extension FlatMessage {
   @inlinable @inline(__always)
@@ -45,7 +45,7 @@ public struct FlatPacket<Node: Finite, Body>: AddressedMessage, FlatMessage {
   }
 
   @inlinable
-  public var link: Int { ValuePacket(from: from, to: to, ()).link }
+  public var link: Int { Packet(from: from, to: to, ()).link }
 }
 
 extension FlatPacket: BitwiseCopyable where Body: BitwiseCopyable {}

@@ -2,7 +2,7 @@ import DistCheckReporting
 
 /// A message from a compiled specification to the command, sent in frames on standard output. The last event is `done`
 /// or `unending`. If neither arrives, the process ended abnormally.
-public enum Event: ReflectedCodable, Sendable {
+package enum Event: ReflectedCodable, Sendable {
   case began(Phase)
   case model(ModelDescription)
   case searched(SearchProgress)
@@ -39,7 +39,7 @@ public enum Event: ReflectedCodable, Sendable {
   case done
 
   /// The phase that the process enters. If the process has to be killed, this is the phase that did not terminate.
-  public enum Phase: String, Codable, Sendable {
+  package enum Phase: String, Codable, Sendable {
     /// Evaluating the list of models, or the constants of a model.
     case models
     /// Evaluating the assumptions, the initial states and everything else that precedes the search.
@@ -47,18 +47,18 @@ public enum Event: ReflectedCodable, Sendable {
     case search
   }
 
-  public struct ModelDescription: ReflectedCodable, Sendable {
+  package struct ModelDescription: ReflectedCodable, Sendable {
     /// The index by which requests refer to the model.
-    public var index: Int
-    public var name: String
-    public var specification: String
+    package var index: Int
+    package var name: String
+    package var specification: String
     /// The integer generic parameters with their values. `constants` lists the stored constants in the same way.
-    public var sizes: JSON
-    public var constants: JSON
-    public var expectation: String
-    public var isSymmetric: Bool
+    package var sizes: JSON
+    package var constants: JSON
+    package var expectation: String
+    package var isSymmetric: Bool
     /// Whether the model is checked only on request.
-    public var isNightly: Bool
+    package var isNightly: Bool
     package var isScenario: Bool?
     package var isOnlyProved: Bool?
     /// Whether the model was declared with `small:`, so that no specialised code is compiled for its sizes.
@@ -73,9 +73,9 @@ public enum Event: ReflectedCodable, Sendable {
     /// Whether an earlier model, of another specification, has the same name. The command sets this too.
     package var repeatsName: Bool?
     /// The failure that prevented the model's constants from being read.
-    public var failure: Failure?
+    package var failure: Failure?
 
-    public init(
+    package init(
       index: Int, name: String, specification: String, sizes: JSON, constants: JSON, expectation: String,
       isSymmetric: Bool, isNightly: Bool = false, failure: Failure?
     ) {
@@ -91,18 +91,18 @@ public enum Event: ReflectedCodable, Sendable {
     }
   }
 
-  public struct SearchProgress: ReflectedCodable, Sendable {
-    public var distinctStates: Int
-    public var generatedStates: Int
-    public var depth: Int
-    public var queued: Int
-    public var seconds: Double
+  package struct SearchProgress: ReflectedCodable, Sendable {
+    package var distinctStates: Int
+    package var generatedStates: Int
+    package var depth: Int
+    package var queued: Int
+    package var seconds: Double
     /// The memory in use, in bytes.
-    public var memory: Int
+    package var memory: Int
     /// The temporal property that is being checked.
-    public var property: String?
+    package var property: String?
     /// Why the search is paused, if it is not checking a temporal property.
-    public var activity: String?
+    package var activity: String?
     /// In a distributed search, the distinct states of each rank.
     package var statesOfRanks: [Int] = []
     /// The number of cores, while the search uses network sets.
@@ -116,7 +116,7 @@ public enum Event: ReflectedCodable, Sendable {
     /// Names a field that seems to grow without bound.
     package var warning: String?
 
-    public init(
+    package init(
       distinctStates: Int, generatedStates: Int, depth: Int, queued: Int, seconds: Double, memory: Int,
       property: String?, activity: String?
     ) {
@@ -131,12 +131,12 @@ public enum Event: ReflectedCodable, Sendable {
     }
   }
 
-  public struct SimulationProgress: ReflectedCodable, Sendable {
-    public var walks: Int
-    public var steps: Int
-    public var seconds: Double
+  package struct SimulationProgress: ReflectedCodable, Sendable {
+    package var walks: Int
+    package var steps: Int
+    package var seconds: Double
 
-    public init(walks: Int, steps: Int, seconds: Double) {
+    package init(walks: Int, steps: Int, seconds: Double) {
       self.walks = walks
       self.steps = steps
       self.seconds = seconds
@@ -144,31 +144,31 @@ public enum Event: ReflectedCodable, Sendable {
   }
 
   /// The contents of a `StateSummary`.
-  public struct Summary: ReflectedCodable, Sendable {
-    public var fields: [String]
-    public var states: [UInt64]
-    public var transitions: [UInt64]
+  package struct Summary: ReflectedCodable, Sendable {
+    package var fields: [String]
+    package var states: [UInt64]
+    package var transitions: [UInt64]
     package var initialCount = 0
     package var failure: String?
 
-    public init(fields: [String], states: [UInt64], transitions: [UInt64]) {
+    package init(fields: [String], states: [UInt64], transitions: [UInt64]) {
       self.fields = fields
       self.states = states
       self.transitions = transitions
     }
   }
 
-  public struct Replay: ReflectedCodable, Sendable {
+  package struct Replay: ReflectedCodable, Sendable {
     /// The replayed trace, or nil if the token belongs to another model or specification.
-    public var trace: Report.Trace?
-    public var violated: [String] = []
-    public var fault: String?
+    package var trace: Report.Trace?
+    package var violated: [String] = []
+    package var fault: String?
     /// The code addresses of the evaluation error, from which the command finds its line.
     package var frames: [UInt64] = []
     /// See `EvaluationError.origin`.
     package var origin: String?
 
-    public init(trace: Report.Trace?, violated: [String] = [], fault: String? = nil) {
+    package init(trace: Report.Trace?, violated: [String] = [], fault: String? = nil) {
       self.trace = trace
       self.violated = violated
       self.fault = fault
@@ -176,18 +176,18 @@ public enum Event: ReflectedCodable, Sendable {
   }
 
   /// A report, with the parts that are encoded separately.
-  public struct Verification: ReflectedCodable, Sendable {
+  package struct Verification: ReflectedCodable, Sendable {
     private var body: VerificationReport
     private var trace: Report.Trace?
     private var constants: JSON
 
-    public init(_ report: VerificationReport) {
+    package init(_ report: VerificationReport) {
       body = report
       trace = report.trace
       constants = .object(report.constants)
     }
 
-    public var report: VerificationReport {
+    package var report: VerificationReport {
       var report = body
       report.trace = trace
       report.constants = constants.members
@@ -195,7 +195,7 @@ public enum Event: ReflectedCodable, Sendable {
     }
   }
 
-  public enum Comparison: ReflectedCodable, Sendable {
+  package enum Comparison: ReflectedCodable, Sendable {
     /// The hashes of a build's first states, one for each block of states.
     ///
     /// - Parameter endless: The part of the specification whose evaluation did not terminate. This happened in the
@@ -204,26 +204,26 @@ public enum Event: ReflectedCodable, Sendable {
     case state(hashes: [UInt64])
     case details(Details)
 
-    public struct Details: ReflectedCodable, Sendable {
-      public var place: String
-      public var depth: Int
-      public var state: String
+    package struct Details: ReflectedCodable, Sendable {
+      package var place: String
+      package var depth: Int
+      package var state: String
       /// The results of the requested part of the specification, each with a title.
-      public var results: [Result]
+      package var results: [Result]
       /// The time that the evaluation took, or nil if it does not terminate.
-      public var seconds: Double?
+      package var seconds: Double?
 
-      public struct Result: ReflectedCodable, Sendable {
-        public var title: String
-        public var text: String
+      package struct Result: ReflectedCodable, Sendable {
+        package var title: String
+        package var text: String
 
-        public init(title: String, text: String) {
+        package init(title: String, text: String) {
           self.title = title
           self.text = text
         }
       }
 
-      public init(place: String, depth: Int, state: String, results: [Result], seconds: Double?) {
+      package init(place: String, depth: Int, state: String, results: [Result], seconds: Double?) {
         self.place = place
         self.depth = depth
         self.state = state
@@ -234,20 +234,20 @@ public enum Event: ReflectedCodable, Sendable {
   }
 
   /// The reason why a request cannot be answered, and the corresponding exit code.
-  public struct Failure: ReflectedCodable, Error, Sendable {
-    public var code: Int
-    public var message: String
+  package struct Failure: ReflectedCodable, Error, Sendable {
+    package var code: Int
+    package var message: String
     /// The model that the failure concerns, if any. The message does not name it.
-    public var model: String?
+    package var model: String?
     /// Whether the specification is at fault, instead of the command line. The command then adds the source location.
-    public var isInSpecification: Bool
-    public var line: Int?
+    package var isInSpecification: Bool
+    package var line: Int?
     /// The name of the file that contains `line`, if that is not the specification's own file.
     package var file: String?
     /// The text of an evaluation error, which continues the message.
-    public var fault: String?
+    package var fault: String?
     /// Code addresses, from which the line can be found.
-    public var frames: [UInt64]
+    package var frames: [UInt64]
     /// See `EvaluationError.origin`.
     package var origin: String?
     /// Lines that follow the message, such as the declarations that have to change.
@@ -273,7 +273,7 @@ public enum Event: ReflectedCodable, Sendable {
       return failure
     }
 
-    public init(
+    package init(
       code: Int, message: String, model: String? = nil, isInSpecification: Bool = false, line: Int? = nil,
       fault: String? = nil, frames: [UInt64] = []
     ) {
@@ -289,14 +289,14 @@ public enum Event: ReflectedCodable, Sendable {
 }
 
 /// Reports travel between the processes in their public JSON form.
-public protocol JSONCodable: Codable {
+package protocol JSONCodable: Codable {
   var json: JSON { get }
   init?(_ json: JSON)
 }
 
 extension JSONCodable {
-  public func encode(to encoder: any Encoder) throws { try json.encode(to: encoder) }
-  public init(from decoder: any Decoder) throws {
+  package func encode(to encoder: any Encoder) throws { try json.encode(to: encoder) }
+  package init(from decoder: any Decoder) throws {
     guard let report = Self(try JSON(from: decoder)) else {
       throw DecodingError.dataCorrupted(
         .init(codingPath: decoder.codingPath, debugDescription: "is not a report from this version of distcheck"))

@@ -9,14 +9,14 @@ import DistCheckReporting
 /// The seal is a hash of the key, the number of the message and the text. Only the request contains the key, so the
 /// output of a specification is never mistaken for an event. This guards against accidents and against output that
 /// imitates an answer. It does not guard against code that reads the key from memory.
-public enum Frame {
+package enum Frame {
   static let headerBytes = 16
   static let magic: UInt32 = 0x6B63_6864  // "dhck"
   static let pieceMagic: UInt32 = 0x7063_6864  // "dhcp"
   static let lengthLimit = 1 << 30
 
   /// Encodes a message. `number` is the number of messages that were sent before this one.
-  public static func bytes(of message: some Encodable, number: UInt64, key: UInt64) throws -> [UInt8] {
+  package static func bytes(of message: some Encodable, number: UInt64, key: UInt64) throws -> [UInt8] {
     var bytes: [UInt8] = []
     try write(message, number: number, key: key) { bytes += $0 }
     return bytes
@@ -62,7 +62,7 @@ public enum Frame {
 }
 
 /// Decodes messages from bytes that arrive in pieces.
-public struct FrameReader {
+package struct FrameReader {
   private let key: UInt64
   private var number: UInt64 = 0
   private var bytes: [UInt8] = []
@@ -71,11 +71,11 @@ public struct FrameReader {
   private var arrays: [LongArray] = []
 
   /// The bytes are not a frame: something else has written to the stream.
-  public struct ForeignBytes: Error {}
+  package struct ForeignBytes: Error {}
 
-  public init(key: UInt64) { self.key = key }
+  package init(key: UInt64) { self.key = key }
 
-  public mutating func append(_ more: some Sequence<UInt8>) {
+  package mutating func append(_ more: some Sequence<UInt8>) {
     if first > 1 << 16 && first > bytes.count / 2 {
       bytes.removeFirst(first)
       first = 0
@@ -84,12 +84,12 @@ public struct FrameReader {
   }
 
   /// Whether an incomplete frame is pending.
-  public var isInFrame: Bool { first < bytes.count || !arrays.isEmpty }
+  package var isInFrame: Bool { first < bytes.count || !arrays.isEmpty }
 
   /// The next message, or nil if it is still incomplete.
   ///
   /// - Throws: `ForeignBytes`, after which nothing more can be read.
-  public mutating func next<Message: Decodable>(_ type: Message.Type) throws(ForeignBytes) -> Message? {
+  package mutating func next<Message: Decodable>(_ type: Message.Type) throws(ForeignBytes) -> Message? {
     while let (json, isPiece) = try nextFrame() {
       if isPiece {
         LongArray.receive(json, into: &arrays)

@@ -7,25 +7,25 @@ import DistCheckReporting
 ///
 /// Both sides should come from the same build of distcheck, because a program's cache key includes that build. The
 /// version number detects a mismatch.
-public struct Request: ReflectedCodable, Sendable {
-  public static let currentVersion = 1
+package struct Request: ReflectedCodable, Sendable {
+  package static let currentVersion = 1
 
-  public var version = Self.currentVersion
+  package var version = Self.currentVersion
   /// The random key that authenticates the events sent in reply; see `Frame`.
-  public var key: UInt64
+  package var key: UInt64
   /// The path of the specification, as it appears in reports.
-  public var path: String
-  public var task: Task
+  package var path: String
+  package var task: Task
   /// What the command has found in the compiled code.
   package var codeFacts: [CodeFacts] = []
 
-  public init(key: UInt64, path: String, task: Task) {
+  package init(key: UInt64, path: String, task: Task) {
     self.key = key
     self.path = path
     self.task = task
   }
 
-  public enum Task: ReflectedCodable, Sendable {
+  package enum Task: ReflectedCodable, Sendable {
     /// Sends an `Event.model` for each model.
     case list
     case check(Subject, Check)
@@ -53,15 +53,13 @@ public struct Request: ReflectedCodable, Sendable {
     case summarize(Subject, Summary)
     /// Answers the requests in a named pipe, each with an `Event.line`.
     case serve(Subject, path: String)
-    /// Does nothing. The case remains so that programs written for releases up to 0.4.3 compile.
-    case sieve(Subject, code: String, path: String)
     /// Writes the analysis for a reduced search to `path`. `code` is the file with the LLVM IR of the specification.
     case analyze(Subject, code: String, path: String)
     /// Searches as one of several ranks.
     case distribute(Distribution)
   }
 
-  public struct Distribution: ReflectedCodable, Sendable {
+  package struct Distribution: ReflectedCodable, Sendable {
     package var library: String
     package var traits: [Introduction.Trait]
     package var searches: [Search]
@@ -83,17 +81,17 @@ public struct Request: ReflectedCodable, Sendable {
     }
   }
 
-  public struct Proving: ReflectedCodable, Sendable {
+  package struct Proving: ReflectedCodable, Sendable {
     /// The file with the LLVM IR.
-    public var code: String
+    package var code: String
     /// The property that is to be proved; nil for all.
-    public var property: String?
+    package var property: String?
     /// The depth of the induction: the number of consecutive states in which the invariants are assumed.
-    public var bound = 1
+    package var bound = 1
     /// Where the SMT queries are written, if anywhere.
-    public var questions: String?
+    package var questions: String?
     /// If set, formulas and compiled code are compared in this many states, and nothing is proved.
-    public var comparedStates: Int?
+    package var comparedStates: Int?
     /// Whether to infer missing invariants. `knownLemmas` are the ones to start from.
     package var infers = true
     package var knownLemmas: [String] = []
@@ -108,72 +106,72 @@ public struct Request: ReflectedCodable, Sendable {
     package var hasUnboundedNetworks: Bool = false
     /// The capacity that those networks have only by default, if the proof would depend on it.
     package var unchosenCapacity: Int?
-    public var timeoutMilliseconds: Int?
+    package var timeoutMilliseconds: Int?
 
-    public init(code: String) { self.code = code }
+    package init(code: String) { self.code = code }
   }
 
-  public struct Explaining: ReflectedCodable, Sendable {
+  package struct Explaining: ReflectedCodable, Sendable {
     /// The file with the LLVM IR of the specification.
-    public var code: String
+    package var code: String
     /// The action or the property; nil for the guards of all actions.
-    public var name: String?
+    package var name: String?
     /// The execution whose last state is explained; nil for all reached states.
-    public var token: String?
+    package var token: String?
 
-    public init(code: String, name: String?, token: String?) {
+    package init(code: String, name: String?, token: String?) {
       self.code = code
       self.name = name
       self.token = token
     }
   }
 
-  public struct Exploring: ReflectedCodable, Sendable {
+  package struct Exploring: ReflectedCodable, Sendable {
     /// The token of the execution; nil for a new execution.
-    public var token: String?
+    package var token: String?
     /// The index of the initial state from which a new execution starts.
-    public var initial = 0
+    package var initial = 0
     /// The titles of the steps to take first. If one of these steps is not possible, the remaining ones are not taken.
-    public var titles: [String] = []
+    package var titles: [String] = []
     /// The number of uniformly random steps to take first.
-    public var randomSteps = 0
+    package var randomSteps = 0
     /// A property to search for, starting from the current state. The search looks for a violation or, for `Sometimes`,
     /// for the goal.
-    public var property: String?
+    package var property: String?
     /// A condition to search for, in the syntax of `FieldCondition`.
-    public var condition: String?
+    package var condition: String?
     /// The time limit of the search for `property` or `condition`.
-    public var timeoutMilliseconds = 10_000
+    package var timeoutMilliseconds = 10_000
 
-    public init(token: String? = nil) { self.token = token }
+    package init(token: String? = nil) { self.token = token }
   }
 
-  public struct Summary: ReflectedCodable, Sendable {
+  package struct Summary: ReflectedCodable, Sendable {
     /// The fields that are compared; nil for all.
-    public var fields: [String]?
+    package var fields: [String]?
     /// If set, the response contains only a path to the state with this number.
-    public var state: Int?
-    public var maxStates = 200_000
+    package var state: Int?
+    package var maxStates = 200_000
 
-    public init(fields: [String]? = nil, state: Int? = nil) {
+    package init(fields: [String]? = nil, state: Int? = nil) {
       self.fields = fields
       self.state = state
     }
   }
 
-  public struct Drawing: ReflectedCodable, Sendable {
+  package struct Drawing: ReflectedCodable, Sendable {
     /// The fields to project onto: states that agree on them are drawn as one node. If the list is empty, no states are
     /// merged.
-    public var fields: [String] = []
+    package var fields: [String] = []
     /// Whether to draw the dependencies between actions instead of the state graph.
-    public var showsActions: Bool
-    public var maxStates = 100_000
-    public var maxNodes = 2_000
+    package var showsActions: Bool
+    package var maxStates = 100_000
+    package var maxNodes = 2_000
 
-    public init(showsActions: Bool) { self.showsActions = showsActions }
+    package init(showsActions: Bool) { self.showsActions = showsActions }
   }
 
-  public struct Driving: ReflectedCodable, Sendable {
+  package struct Driving: ReflectedCodable, Sendable {
     /// The command line that starts the driver. If it is empty, the response contains only examples of the requests
     /// that a driver receives.
     package var command: [String]
@@ -187,15 +185,15 @@ public struct Request: ReflectedCodable, Sendable {
     }
   }
 
-  public struct LogWriting: ReflectedCodable, Sendable {
-    public var seed: Int
-    public var length: Int
+  package struct LogWriting: ReflectedCodable, Sendable {
+    package var seed: Int
+    package var length: Int
     /// Whether to apply one mutation to the generated log.
-    public var mutates: Bool
+    package var mutates: Bool
     /// If set, the logs cover all transitions, in a model of at most this many states.
-    public var tourLimit: Int?
+    package var tourLimit: Int?
 
-    public init(seed: Int, length: Int, mutates: Bool, tourLimit: Int?) {
+    package init(seed: Int, length: Int, mutates: Bool, tourLimit: Int?) {
       self.seed = seed
       self.length = length
       self.mutates = mutates
@@ -204,14 +202,14 @@ public struct Request: ReflectedCodable, Sendable {
   }
 
   /// The files of a log. `paths` are used to open them, and `names` appear in error messages.
-  public struct Log: ReflectedCodable, Sendable {
-    public var paths: [String]
-    public var names: [String]
-    public var configurations: [String]
+  package struct Log: ReflectedCodable, Sendable {
+    package var paths: [String]
+    package var names: [String]
+    package var configurations: [String]
     /// A regular expression for parsing plain-text lines. It overrides the pattern of the log mapping.
-    public var pattern: String?
+    package var pattern: String?
     /// The first line of a log that can be read only once.
-    public var firstLine: String?
+    package var firstLine: String?
     /// For each path that is a pipe, a spool file with the data that has been read from it.
     package var spools: [String: String] = [:]
     /// Whether to treat each file as a separate log, even if the file names suggest log rotation.
@@ -220,7 +218,7 @@ public struct Request: ReflectedCodable, Sendable {
     package var patterns: [String: String] = [:]
     package var readsSpanEvents: Bool = false
 
-    public init(
+    package init(
       paths: [String], names: [String], configurations: [String], pattern: String? = nil, firstLine: String? = nil
     ) {
       self.paths = paths
@@ -232,20 +230,20 @@ public struct Request: ReflectedCodable, Sendable {
   }
 
   /// The options for trace validation of a log.
-  public struct Verification: ReflectedCodable, Sendable {
-    public enum Strategy: String, Codable, Sendable { case automatic, breadth, depth }
+  package struct Verification: ReflectedCodable, Sendable {
+    package enum Strategy: String, Codable, Sendable { case automatic, breadth, depth }
 
-    public var log: Log
+    package var log: Log
     /// The name of the mapping's file in reports; nil for a log in distcheck's own format.
-    public var mapping: String?
-    public var strategy = Strategy.automatic
-    public var maxStates: Int?
-    public var timeoutMilliseconds: Int?
-    public var countsCoverage = false
-    public var explains = false
+    package var mapping: String?
+    package var strategy = Strategy.automatic
+    package var maxStates: Int?
+    package var timeoutMilliseconds: Int?
+    package var countsCoverage = false
+    package var explains = false
     /// Whether the report includes every step of the longest matching behaviour, instead of only its last step and its
     /// replay token.
-    public var wantsTrace = false
+    package var wantsTrace = false
     /// Whether to try every order of the events. By default, orders are skipped if they only swap events that commuted
     /// in trials.
     package var triesAllOrders = false
@@ -278,34 +276,34 @@ public struct Request: ReflectedCodable, Sendable {
       }
     }
 
-    public init(log: Log, mapping: String?) {
+    package init(log: Log, mapping: String?) {
       self.log = log
       self.mapping = mapping
     }
   }
 
   /// The chosen model and its constants.
-  public struct Subject: ReflectedCodable, Equatable, Sendable {
+  package struct Subject: ReflectedCodable, Equatable, Sendable {
     /// The index of the model in `Event.model`.
-    public var model: Int
+    package var model: Int
     /// The name of the model. If the model at the index has another name, the list of models differs between runs.
-    public var name: String
+    package var name: String
     /// Values for stored constants.
-    public var constants: [Constant]
+    package var constants: [Constant]
     /// A fault budget that overrides the model's, in the syntax of `FaultBudget`.
-    public var faults: String?
+    package var faults: String?
     /// The `Show` values that traces display; nil for all.
-    public var shownValues: [String]?
+    package var shownValues: [String]?
     /// Whether anything differs from the model's declaration, including constants that are fixed at compile time.
-    public var isChanged: Bool
+    package var isChanged: Bool
     /// The active mutant among those that `distcheck mutate` has written into the specification; 0 for none.
-    public var mutant = 0
+    package var mutant = 0
     /// The scenario or replay token whose last state the model starts from (`--from`).
     package var start: String?
     /// A checkpoint belongs to one text of its specification, so its model cannot get this modifier by an edit.
     package var mayStopAnywhere: Bool = false
 
-    public init(
+    package init(
       model: Int, name: String, constants: [Constant] = [], faults: String? = nil, shownValues: [String]? = nil,
       isChanged: Bool = false
     ) {
@@ -318,41 +316,41 @@ public struct Request: ReflectedCodable, Sendable {
     }
   }
 
-  public struct Constant: ReflectedCodable, Equatable, Sendable {
-    public var name: String
-    public var text: String
+  package struct Constant: ReflectedCodable, Equatable, Sendable {
+    package var name: String
+    package var text: String
 
-    public init(name: String, text: String) {
+    package init(name: String, text: String) {
       self.name = name
       self.text = text
     }
   }
 
   /// A search, with its bounds. Nil means the engine's default.
-  public struct Check: ReflectedCodable, DefaultInitializable, Sendable {
+  package struct Check: ReflectedCodable, DefaultInitializable, Sendable {
     package var options: SearchOptions = SearchOptions()
     package var extent: SearchExtent = SearchExtent()
-    public var timeoutMilliseconds: Int?
+    package var timeoutMilliseconds: Int?
     /// The memory limit, in bytes.
-    public var memory: Int?
+    package var memory: Int?
     /// The folder of the checkpoint to resume from.
-    public var resumeFolder: String?
-    public var usesSymmetry = false
+    package var resumeFolder: String?
+    package var usesSymmetry = false
     /// The file with the LLVM IR of the specification, if partial-order reduction is wanted.
-    public var reductionCode: String?
+    package var reductionCode: String?
     /// The cache file of the analysis for the reduction. If `reductionCode` is nil, the search is not reduced, but
     /// still rejects the options that a reduced search would.
     package var reductionFile: String?
     package var reducesOnlyForGain: Bool = false
     /// The file with the LLVM IR of the specification, if the conditions of guards and properties are to be measured.
-    public var coverageCode: String?
+    package var coverageCode: String?
     /// The maximum number of faults to try with `--fewest-faults`.
-    public var fewestFaults: Int?
+    package var fewestFaults: Int?
     /// Whether the fault budget may name kinds of fault that the specification does not have. `distcheck fallacies`
     /// needs this when it searches for the fewest faults.
     package var allowsUnknownFaults = false
     /// The `Sometimes` properties for which a witness path is wanted.
-    public var witnesses: [String] = []
+    package var witnesses: [String] = []
     /// Whether to send only the ends of long traces, as the text report shows them.
     package var abridgesTraces: Bool = false
     /// Whether to analyse why the state space is large, even if the search is not stopped early.
@@ -367,22 +365,6 @@ public struct Request: ReflectedCodable, Sendable {
     /// If set, nothing is checked. The answer translates these state and choice numbers of a Markov model into states
     /// and steps.
     package var schedules: Schedules?
-
-    // This field and the following ones exist for compatibility with earlier releases. `Check.normalized` merges them
-    // into `options` and `extent`, and the command never sets them.
-    public var maxDepth: Int?
-    public var maxStates: Int?
-    public var strategy: String?
-    public var storage: String?
-    public var threads: Int?
-    public var lossy: Lossy?
-    public var spillFolder: String?
-    public var checkpoint: Checkpoint?
-    public var checksItself = false
-    public var sumsSteps = false
-    public var leavesTemporalOut = false
-    public var explains = false
-    public var minimizes = false
 
     package struct Schedules: ReflectedCodable, Sendable {
       package struct Schedule: ReflectedCodable, Sendable {
@@ -404,43 +386,28 @@ public struct Request: ReflectedCodable, Sendable {
       }
     }
 
-    public init() {}
-  }
-
-  public typealias Lossy = SearchOptions.Lossy
-
-  public struct Checkpoint: ReflectedCodable, Sendable {
-    public var folder: String
-    public var everyMilliseconds: Int?
-    /// The command line that the checkpoint stores for `distcheck resume`.
-    public var notes: [String]
-
-    public init(folder: String, everyMilliseconds: Int?, notes: [String]) {
-      self.folder = folder
-      self.everyMilliseconds = everyMilliseconds
-      self.notes = notes
-    }
+    package init() {}
   }
 
   /// The settings of a random simulation.
-  public struct Simulation: ReflectedCodable, Sendable {
-    public enum Strategy: ReflectedCodable, Sendable {
+  package struct Simulation: ReflectedCodable, Sendable {
+    package enum Strategy: ReflectedCodable, Sendable {
       case swarm, uniform
       case priorities(changePoints: Int)
     }
 
-    public var strategy: Strategy
-    public var seed: Int
-    public var depth: Int
-    public var threads: Int
-    public var walks: Int?
-    public var timeoutMilliseconds: Int?
+    package var strategy: Strategy
+    package var seed: Int
+    package var depth: Int
+    package var threads: Int
+    package var walks: Int?
+    package var timeoutMilliseconds: Int?
     /// The maximum number of steps in a run that estimates a quantity; nil for the default.
     package var runDepth: Int?
     package var checksLiveness: Bool?
     package var restarts: Bool?
 
-    public init(
+    package init(
       strategy: Strategy, seed: Int, depth: Int, threads: Int, walks: Int? = nil, timeoutMilliseconds: Int? = nil
     ) {
       self.strategy = strategy
@@ -453,7 +420,7 @@ public struct Request: ReflectedCodable, Sendable {
   }
 
   /// The hashes or results of a build's first states, for a comparison with another build.
-  public enum Comparison: ReflectedCodable, Sendable {
+  package enum Comparison: ReflectedCodable, Sendable {
     /// A hash for each block of the states that can be explored in this time.
     case timed(milliseconds: Int)
     /// A hash for each block of this many states.
@@ -467,14 +434,14 @@ public struct Request: ReflectedCodable, Sendable {
 
 extension Request.Task {
   /// The model that the task refers to, if any.
-  public var subject: Request.Subject? {
+  package var subject: Request.Subject? {
     switch self {
     case .list, .sizes, .distribute: nil
     case .check(let subject, _), .replay(let subject, _), .simulate(let subject, _), .compare(let subject, _),
       .verify(let subject, _), .drive(let subject, _), .write(let subject, _), .serve(let subject, _),
       .outcomes(let subject, _, _, _),
       .prove(let subject, _), .explain(let subject, _), .explore(let subject, _),
-      .draw(let subject, _), .summarize(let subject, _), .sieve(let subject, _, _), .analyze(let subject, _, _):
+      .draw(let subject, _), .summarize(let subject, _), .analyze(let subject, _, _):
       subject
     }
   }

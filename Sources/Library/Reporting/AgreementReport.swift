@@ -1,29 +1,29 @@
 /// The result of translation validation: whether the formulas of a model agree with its compiled code.
-public struct AgreementReport: Sendable {
-  public static let schema = 1
+package struct AgreementReport: Sendable {
+  package static let schema = 1
 
-  public var specification: String
-  public var model: String
-  public var reachedStates: Int
-  public var randomStates: Int
+  package var specification: String
+  package var model: String
+  package var reachedStates: Int
+  package var randomStates: Int
   /// The number of extra states that Z3 chose so that each branch of the code is taken.
-  public var chosenStates = 0
+  package var chosenStates = 0
   /// The parts of the specification that have a branch for which Z3 gave no answer.
-  public var incompleteParts: [String] = []
+  package var incompleteParts: [String] = []
   /// The number of comparisons in the reached and random states.
-  public var comparisons: Int
+  package var comparisons: Int
   /// The first differences that were found between the formulas and the compiled code.
-  public var differences: [String]
+  package var differences: [String]
   /// The parts of the specification that could not be translated, each with the reason.
-  public var gaps: [String]
-  public var seconds: Double
+  package var gaps: [String]
+  package var seconds: Double
   package var stopReason: String?
 
   package var status: Status {
     !differences.isEmpty ? .internalError : gaps.isEmpty && stopReason == nil ? .success : .inconclusive
   }
 
-  public init(
+  package init(
     specification: String, model: String, reachedStates: Int, randomStates: Int, comparisons: Int,
     differences: [String], gaps: [String], seconds: Double
   ) {
@@ -37,7 +37,7 @@ public struct AgreementReport: Sendable {
     self.seconds = seconds
   }
 
-  public func text(_ style: Style) -> [String] {
+  package func text(_ style: Style) -> [String] {
     let verdict =
       differences.isEmpty
       ? style.green("formulas and compiled code agree") : style.red("formulas and compiled code disagree")
@@ -68,8 +68,8 @@ extension AgreementReport: JSONRecord {
     .later("chosenStates", \.chosenStates), .later("incomplete", \.incompleteParts), .key("stopReason", \.stopReason),
   ]
 
-  public var json: JSON { Self.keys.json(of: self) }
+  package var json: JSON { Self.keys.json(of: self) }
 
   /// Decodes the output of `json`. Returns nil for any other value.
-  public init?(_ json: JSON) { self.init(json: json) }
+  package init?(_ json: JSON) { self.init(json: json) }
 }

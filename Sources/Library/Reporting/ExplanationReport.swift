@@ -1,24 +1,24 @@
 /// Why an action is disabled, or why a property is false.
-public struct ExplanationReport: Sendable {
-  public static let schema = 1
+package struct ExplanationReport: Sendable {
+  package static let schema = 1
 
   /// A condition in the source code that was false.
-  public struct Reason: Sendable {
-    public var line: Int
-    public var column: Int
-    public var condition: String
+  package struct Reason: Sendable {
+    package var line: Int
+    package var column: Int
+    package var condition: String
     /// The parts of the state that the condition read.
-    public var values: [String]
+    package var values: [String]
     /// The instance of the action that this reason applies to, or one example.
-    public var instance: String
+    package var instance: String
     /// How often the condition was evaluated in the examined states. `failed` counts how often it was the false
     /// condition that decided the result.
-    public var evaluated: Int
-    public var failed: Int
+    package var evaluated: Int
+    package var failed: Int
     /// Whether all properties also hold without the condition; nil if that was not tried.
-    public var isIdle: Bool?
+    package var isIdle: Bool?
 
-    public init(
+    package init(
       line: Int, column: Int, condition: String, values: [String], instance: String, evaluated: Int = 1, failed: Int = 1
     ) {
       self.line = line
@@ -31,25 +31,25 @@ public struct ExplanationReport: Sendable {
     }
   }
 
-  public var specification: String
-  public var model: String
+  package var specification: String
+  package var model: String
   /// The name of the action or property.
-  public var name: String
-  public var isProperty: Bool
+  package var name: String
+  package var isProperty: Bool
   /// The number of examined states; 0 if the report is about the last state of an execution.
-  public var states: Int
+  package var states: Int
   /// The number of the action's instances in all examined states. `enabled` counts those that were enabled.
-  public var instances: Int
-  public var enabled: Int
-  public var reasons: [Reason]
+  package var instances: Int
+  package var enabled: Int
+  package var reasons: [Reason]
   /// Whether any state enables the action, reachable or not; nil if that is unknown.
-  public var isPossible: Bool?
+  package var isPossible: Bool?
   /// For an action that is never enabled, a minimal set of guard conditions that are never true together.
-  public var conflict: [String] = []
+  package var conflict: [String] = []
   /// Why `isPossible` is unknown, if part of the code could not be translated into formulas.
-  public var refusal: String?
+  package var refusal: String?
 
-  public init(
+  package init(
     specification: String, model: String, name: String, isProperty: Bool, states: Int, instances: Int, enabled: Int,
     reasons: [Reason], isPossible: Bool? = nil
   ) {
@@ -67,7 +67,7 @@ public struct ExplanationReport: Sendable {
   // MARK: Text
 
   /// The report as lines of text, without the name of the specification.
-  public func text(_ style: Style) -> [String] {
+  package func text(_ style: Style) -> [String] {
     var lines: [String] = ["  \(style.bold(model)): \(headline)"]
     for reason in reasons { lines += states == 0 ? single(reason, style) : counted(reason, style) }
     if !conflict.isEmpty { lines.append("    never true\(conflict.count > 1 ? " together" : ""): \(conflictText)") }
@@ -126,10 +126,10 @@ extension ExplanationReport: JSONRecord {
     .key("refusal", \.refusal), .key("conditions", \.reasons),
   ]
 
-  public var json: JSON { Self.keys.json(of: self) }
+  package var json: JSON { Self.keys.json(of: self) }
 
   /// Decodes the output of `json`. Returns nil for any other value.
-  public init?(_ json: JSON) { self.init(json: json) }
+  package init?(_ json: JSON) { self.init(json: json) }
 }
 
 extension ExplanationReport.Reason: JSONRecord {

@@ -1,23 +1,23 @@
 import DistCheckKernel
 
 /// The current state of an execution that the user builds step by step, and the steps that can follow.
-public struct ExplorationReport: Sendable {
-  public static let schema = 1
+package struct ExplorationReport: Sendable {
+  package static let schema = 1
 
   /// A step that can be taken.
-  public struct Step: Sendable {
+  package struct Step: Sendable {
     /// The action with its arguments, such as `RMPrepare(2)`.
-    public var title: String = ""
-    public var fault: String?
-    public var changes: [Report.Change] = []
+    package var title: String = ""
+    package var fault: String?
+    package var changes: [Report.Change] = []
     /// The evaluation error of this step, if it has one.
-    public var failure: String?
+    package var failure: String?
     /// Whether the next state satisfies the state constraint.
-    public var isWithinConstraint: Bool = false
+    package var isWithinConstraint: Bool = false
     /// The replay token of the execution that ends with this step.
-    public var token: String = ""
+    package var token: String = ""
 
-    public init(_ step: GuidedExecution.Step) {
+    package init(_ step: GuidedExecution.Step) {
       title = step.title
       fault = step.fault?.name
       changes = step.changes.map { Report.Change($0) }
@@ -29,27 +29,27 @@ public struct ExplorationReport: Sendable {
     fileprivate init() {}
   }
 
-  public var specification: String
-  public var model: String
-  public var trace: Report.Trace
+  package var specification: String
+  package var model: String
+  package var trace: Report.Trace
   /// For each state of the trace, the replay token of the execution that ends there.
-  public var tokens: [String]
+  package var tokens: [String]
   /// The properties that the last state, or the step to it, violates.
-  public var violated: [String]
+  package var violated: [String]
   /// The evaluation error that ends the execution, if there is one.
-  public var failure: String?
+  package var failure: String?
   /// Whether the current state satisfies the state constraint.
-  public var isWithinConstraint: Bool
-  public var steps: [Step]
+  package var isWithinConstraint: Bool
+  package var steps: [Step]
   /// The actions that have no enabled instance.
-  public var disabled: [String]
+  package var disabled: [String]
   /// For some disabled actions, the condition that would enable them. The text is worded to follow "if", as in
   /// `phase[rm0] were working`.
-  public var conditions: [String: String]
+  package var conditions: [String: String]
   /// The names of the state and step properties that the user can search for.
-  public var properties: [String]
+  package var properties: [String]
   /// The outcome of the requested search. If the search succeeded, `trace` is the execution that it found.
-  public var search: Search?
+  package var search: Search?
 
   package var truths: [Truth] = []
 
@@ -72,9 +72,9 @@ public struct ExplorationReport: Sendable {
     }
   }
 
-  public enum Search: String, Sendable { case found, impossible, undecided }
+  package enum Search: String, Sendable { case found, impossible, undecided }
 
-  public init(
+  package init(
     specification: String, model: String, trace: Report.Trace, tokens: [String], violated: [String],
     failure: String?,
     isWithinConstraint: Bool, steps: [Step], disabled: [String], conditions: [String: String], properties: [String],
@@ -112,10 +112,10 @@ extension ExplorationReport: JSONRecord {
     set { conditions = newValue.reduce(into: [:]) { $0[$1.key] = $1.value.string } }
   }
 
-  public var json: JSON { Self.keys.json(of: self) }
+  package var json: JSON { Self.keys.json(of: self) }
 
   /// Decodes the output of `json`. Returns nil for any other value.
-  public init?(_ json: JSON) { self.init(json: json) }
+  package init?(_ json: JSON) { self.init(json: json) }
 }
 
 extension ExplorationReport.Step: JSONRecord {

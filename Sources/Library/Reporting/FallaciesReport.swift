@@ -1,25 +1,25 @@
 import DistCheckKernel
 
 /// How one model behaves when a common assumption about distributed systems is dropped.
-public struct FallaciesReport {
-  public var specification: String
-  public var model: String
+package struct FallaciesReport {
+  package var specification: String
+  package var model: String
   /// The largest number of faults that was tried.
-  public var limit: Int
-  public var rows: [Row]
+  package var limit: Int
+  package var rows: [Row]
   package var fixedInputs: [FixedInput] = []
 
-  public struct Row {
-    public var fallacy: Fallacy
-    public var outcome: Outcome
+  package struct Row {
+    package var fallacy: Fallacy
+    package var outcome: Outcome
 
-    public init(_ fallacy: Fallacy, _ outcome: Outcome) {
+    package init(_ fallacy: Fallacy, _ outcome: Outcome) {
       self.fallacy = fallacy
       self.outcome = outcome
     }
   }
 
-  public enum Outcome {
+  package enum Outcome {
     /// A property is violated. `faults` lists the smallest combinations of faults that suffice.
     case breaks(property: String, faults: [FaultCount], states: Int, replayCommand: String)
     /// - Parameter isLimited: Whether the result covers only up to `limit` faults, rather than any number of faults.
@@ -32,7 +32,7 @@ public struct FallaciesReport {
     case unknown(String)
   }
 
-  public init(specification: String, model: String, limit: Int, rows: [Row]) {
+  package init(specification: String, model: String, limit: Int, rows: [Row]) {
     self.specification = specification
     self.model = model
     self.limit = limit

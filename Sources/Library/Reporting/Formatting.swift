@@ -1,7 +1,7 @@
 import DistCheckRuntime
 
 /// Formats a number with thousands separators: 1,745,408.
-public func grouped(_ number: Int) -> String { groupedDigits(number) }
+package func grouped(_ number: Int) -> String { groupedDigits(number) }
 
 /// Formats a count with its noun: `1 model`, `3 models`.
 package func counted(_ count: Int, _ one: String, _ many: String? = nil) -> String {
@@ -9,7 +9,7 @@ package func counted(_ count: Int, _ one: String, _ many: String? = nil) -> Stri
 }
 
 /// Formats a number with two significant digits: 0.00031, 2.4, 1,300.
-public func significant(_ number: Double) -> String {
+package func significant(_ number: Double) -> String {
   guard number.isFinite, number > 0 else { return number == 0 ? "0" : "\(number)" }
   if number >= 1e15 { return "more than 1,000,000,000,000,000" }
 
@@ -29,13 +29,13 @@ public func significant(_ number: Double) -> String {
 }
 
 /// Formats a duration: 0.04 s, 12.3 s, 3 min 20 s.
-public func formatted(seconds: Double) -> String {
+package func formatted(seconds: Double) -> String {
   if seconds >= 60 { return "\(Int(seconds) / 60) min \(Int(seconds) % 60) s" }
   return "\(fixed(seconds, digits: seconds < 10 ? 2 : 1)) s"
 }
 
 /// Formats an amount of memory: 812 kB, 46.3 MB, 1.2 GB.
-public func formatted(bytes: Int) -> String {
+package func formatted(bytes: Int) -> String {
   switch bytes {
   case ..<1_000_000: "\(bytes / 1000) kB"
   case ..<1_000_000_000: "\(fixed(Double(bytes) / 1e6, digits: 1)) MB"
@@ -51,7 +51,7 @@ package func fixed(_ number: Double, digits: Int) -> String {
 }
 
 /// Lays out rows as a table. The first column is left-aligned, and the others are right-aligned.
-public func table(_ rows: [[String]]) -> [String] {
+package func table(_ rows: [[String]]) -> [String] {
   let widths = (rows.first ?? []).indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
   return rows.map { row in
     row.indices.map { column in

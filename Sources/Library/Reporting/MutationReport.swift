@@ -1,20 +1,20 @@
 import DistCheckKernel
 
 /// The result of mutation testing: which small changes to a specification are caught by its properties.
-public struct MutationReport {
-  public var specification: String
-  public var models: [Model]
+package struct MutationReport {
+  package var specification: String
+  package var models: [Model]
   /// The mutants, in source order.
-  public var mutants: [Mutant]
+  package var mutants: [Mutant]
   /// The number of additional mutants that did not compile.
   package var notCompiled = 0
 
-  public struct Model {
-    public var name: String
-    public var distinctStates: Int
+  package struct Model {
+    package var name: String
+    package var distinctStates: Int
     package var fixedInputs: [FixedInput] = []
 
-    public init(name: String, distinctStates: Int) {
+    package init(name: String, distinctStates: Int) {
       self.name = name
       self.distinctStates = distinctStates
     }
@@ -27,19 +27,19 @@ public struct MutationReport {
   }
 
   /// One change to the source, and its outcome.
-  public struct Mutant {
+  package struct Mutant {
     /// The file that contains the change, or nil if that is the specification's main file.
     package var file: String?
     /// The number of the first changed line.
-    public var line: Int
+    package var line: Int
     /// The action or function that contains the change.
-    public var place: String
+    package var place: String
     /// The changed lines before the mutation. `after` has the lines that replace them.
-    public var before: [String]
-    public var after: [String]
-    public var outcome: Outcome
+    package var before: [String]
+    package var after: [String]
+    package var outcome: Outcome
 
-    public init(line: Int, place: String, before: [String], after: [String], outcome: Outcome) {
+    package init(line: Int, place: String, before: [String], after: [String], outcome: Outcome) {
       self.line = line
       self.place = place
       self.before = before
@@ -50,7 +50,7 @@ public struct MutationReport {
     fileprivate var differences: [Difference] { if case .unnoticed(let found) = outcome { found } else { [] } }
   }
 
-  public enum Outcome {
+  package enum Outcome {
     /// A check failed. The associated text says which check.
     case noticed(String)
     /// Every property holds, although the mutant reaches different states or takes different steps.
@@ -74,14 +74,14 @@ public struct MutationReport {
   }
 
   /// How a mutant changes the counts of a model.
-  public struct Difference {
-    public var model: String
-    public var statesBefore: Int
-    public var statesAfter: Int
-    public var stepsBefore: Int
-    public var stepsAfter: Int
+  package struct Difference {
+    package var model: String
+    package var statesBefore: Int
+    package var statesAfter: Int
+    package var stepsBefore: Int
+    package var stepsAfter: Int
 
-    public init(model: String, before: Report, after: Report) {
+    package init(model: String, before: Report, after: Report) {
       self.model = model
       statesBefore = before.distinctStates
       statesAfter = after.distinctStates
@@ -90,14 +90,14 @@ public struct MutationReport {
     }
   }
 
-  public init(specification: String, models: [Model], mutants: [Mutant]) {
+  package init(specification: String, models: [Model], mutants: [Mutant]) {
     self.specification = specification
     self.models = models
     self.mutants = mutants
   }
 
   /// The number of mutants with the given verdict, which is spelt as in the JSON report.
-  public func count(_ verdict: String) -> Int { mutants.count { $0.outcome.verdict == verdict } }
+  package func count(_ verdict: String) -> Int { mutants.count { $0.outcome.verdict == verdict } }
 }
 
 // MARK: Text

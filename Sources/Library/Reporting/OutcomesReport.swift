@@ -4,19 +4,19 @@ import DistCheckKernel
 ///
 /// The compiler cannot check the `Sendable` conformance, because the trace in `outcomes` refers to the closures of its
 /// system. A report never calls those closures.
-public struct OutcomesReport: @unchecked Sendable {
-  public static let schema = 1
+package struct OutcomesReport: @unchecked Sendable {
+  package static let schema = 1
 
-  public var specification: String
-  public var model: String
-  public var constants: [JSON.Member]
-  public var outcomes: Outcomes
+  package var specification: String
+  package var model: String
+  package var constants: [JSON.Member]
+  package var outcomes: Outcomes
   /// A fair behaviour in which the outcome is never decided.
-  public var undecided: Report.Trace?
+  package var undecided: Report.Trace?
   package var fixedInputs: [FixedInput] = []
   package var notes: [String] = []
 
-  public init(
+  package init(
     _ outcomes: Outcomes, specification: String, model: String, constants: [(name: String, value: Value)]
   ) {
     self.specification = specification
@@ -30,7 +30,7 @@ public struct OutcomesReport: @unchecked Sendable {
 // MARK: Text
 
 extension OutcomesReport {
-  public func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
+  package func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
     let size = "\(counted(outcomes.states, "state")), \(counted(outcomes.transitions, "transition"))"
     var lines = [style.heading(specification), "  \(style.heading(model)): \(size)\(fixedInputs.clause)"]
     lines += notes.map { "    \(style.dim($0))" }
@@ -83,7 +83,7 @@ extension OutcomesReport {
 
 extension MessageCost {
   /// The number of messages as text: `6`, `6 to 9` or `6 or more`.
-  public var text: String {
+  package var text: String {
     guard let greatest else { return "\(grouped(least)) or more" }
     return least == greatest ? grouped(least) : "\(grouped(least)) to \(grouped(greatest))"
   }
@@ -112,13 +112,13 @@ extension OutcomesReport: JSONRecord {
     }
   }
 
-  public var json: JSON { Self.keys.json(of: self) }
+  package var json: JSON { Self.keys.json(of: self) }
 
   /// Decodes the output of `json`. Returns nil for any other value.
-  public init?(_ json: JSON) { self.init(json: json) }
+  package init?(_ json: JSON) { self.init(json: json) }
 
   /// The public form of the report, without the fields that only the command needs.
-  public var published: JSON {
+  package var published: JSON {
     var copy = self
     copy.undecided = undecided?.published
     return copy.json

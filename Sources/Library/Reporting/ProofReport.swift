@@ -1,10 +1,10 @@
 import DistCheckKernel
 
 /// The result of a proof: which invariants of a model hold for any number of steps.
-public struct ProofReport: Sendable {
-  public static let schema = 1
+package struct ProofReport: Sendable {
+  package static let schema = 1
 
-  public enum Verdict: String, Sendable {
+  package enum Verdict: String, Sendable {
     case proved
     /// A step falsifies the property from a state that satisfies all invariants of the proof.
     case notInductive = "not-inductive"
@@ -16,47 +16,47 @@ public struct ProofReport: Sendable {
     case open
   }
 
-  public struct Property: Sendable {
-    public var name: String
+  package struct Property: Sendable {
+    package var name: String
     /// Whether the property is a lemma, which only supports other properties.
-    public var isStrengthening: Bool
-    public var verdict: Verdict
+    package var isStrengthening: Bool
+    package var verdict: Verdict
     /// Why the property was not proved, if there is no `step` to show.
-    public var reason: String?
+    package var reason: String?
     /// The step that makes the property false, with the state before that step.
-    public var step: Report.Trace?
+    package var step: Report.Trace?
     /// For a refinement, `step` as the abstract specification sees it.
-    public var image: Report.Image?
+    package var image: Report.Image?
     /// Whether some run violates the property. Nil if a short search could not decide this.
-    public var isViolated: Bool?
+    package var isViolated: Bool?
     /// A run that violates the property. `replayCommand` shows that run again.
-    public var counterexample: Report.Trace?
-    public var replayCommand: String?
+    package var counterexample: Report.Trace?
+    package var replayCommand: String?
     /// For an undecided property, the number of action instances that were proved to preserve it before time ran out.
-    public var shownSteps: Int?
+    package var shownSteps: Int?
 
-    public init(name: String, isStrengthening: Bool, verdict: Verdict) {
+    package init(name: String, isStrengthening: Bool, verdict: Verdict) {
       self.name = name
       self.isStrengthening = isStrengthening
       self.verdict = verdict
     }
   }
 
-  public var specification: String
-  public var model: String
-  public var properties: [Property]
+  package var specification: String
+  package var model: String
+  package var properties: [Property]
   /// The assumptions of the specification about its constants. All of them are true.
-  public var assumptions: [String] = []
+  package var assumptions: [String] = []
   /// Why the proof was stopped early, such as `stopped by --timeout`.
-  public var stopReason: String?
+  package var stopReason: String?
   /// Invariants that the proof needs and the specification lacks, as Swift source.
-  public var found: [String] = []
+  package var found: [String] = []
   /// The constants of the earlier proof that inferred the invariants in `found`, if this proof has reused them.
-  public var foundAt: String?
+  package var foundAt: String?
   /// Further assumptions and bounds of the verdict.
-  public var notes: [String] = []
+  package var notes: [String] = []
   /// Evaluation errors that the proved invariants do not exclude.
-  public var failures: [String] = []
+  package var failures: [String] = []
   /// The `failures` and `notes` that are about a full network or set of values. Only the command uses them.
   package var capacityRemarks: [String] = []
   /// The `notes` that name an evaluation error. Only the command uses them.
@@ -65,16 +65,16 @@ public struct ProofReport: Sendable {
   package var acceptsEvaluationErrors: Bool = false
   package var reachedError: ReachedError?
   /// Actions that are disabled in every state that satisfies the proved invariants.
-  public var idleActions: [String]
+  package var idleActions: [String]
   /// The number of action instances. `questions` is the number of SMT queries.
-  public var steps: Int
-  public var questions: Int
-  public var seconds: Double
+  package var steps: Int
+  package var questions: Int
+  package var seconds: Double
   package var anySize: AnySizeReport?
   /// The properties of the specification about which this report says nothing.
   package var leftOut: [String] = []
 
-  public init(
+  package init(
     specification: String, model: String, properties: [Property], idleActions: [String], steps: Int, questions: Int,
     seconds: Double
   ) {
@@ -89,7 +89,7 @@ public struct ProofReport: Sendable {
 
   /// Whether every property that is not a lemma was proved, and no step can have an evaluation error that the model
   /// does not accept.
-  public var isProved: Bool { provesProperties && !hasUnacceptedErrors }
+  package var isProved: Bool { provesProperties && !hasUnacceptedErrors }
 
   /// Whether every property that is not a lemma was proved for the runs without an evaluation error.
   package var provesProperties: Bool {
@@ -116,7 +116,7 @@ extension ProofReport {
     names.count <= 3 || names.joined(separator: "\", \"").count <= 80
   }
 
-  public func text(_ style: Style, isFull: Bool) -> [String] { text(style, isFull: isFull, isVerbose: false) }
+  package func text(_ style: Style, isFull: Bool) -> [String] { text(style, isFull: isFull, isVerbose: false) }
 
   package func text(_ style: Style, isFull: Bool, isVerbose: Bool) -> [String] {
     let names = { (names: [String]) in names.map { "\"\($0)\"" }.joined(separator: ", ") }
@@ -262,10 +262,10 @@ extension ProofReport: JSONRecord {
     .later("acceptsEvaluationErrors", \.acceptsEvaluationErrors), .sparse("reachedError", \.reachedError),
   ]
 
-  public var json: JSON { Self.keys.json(of: self) }
+  package var json: JSON { Self.keys.json(of: self) }
 
   /// Decodes the output of `json`. Returns nil for any other value.
-  public init?(_ json: JSON) { self.init(json: json) }
+  package init?(_ json: JSON) { self.init(json: json) }
 }
 
 extension ProofReport.Property: JSONRecord {

@@ -1,20 +1,20 @@
 extension Report {
   /// Conditions of guards and invariants that had the same outcome in all examined states.
-  public struct ConditionCoverage: Equatable, Sendable {
-    public enum Outcome: String, Sendable {
+  package struct ConditionCoverage: Equatable, Sendable {
+    package enum Outcome: String, Sendable {
       case alwaysTrue = "always-true"
       case alwaysFalse = "always-false"
       case neverEvaluated = "never-evaluated"
     }
 
-    public struct Condition: Equatable, Sendable {
-      public var line: Int
-      public var condition: String
-      public var outcome: Outcome
+    package struct Condition: Equatable, Sendable {
+      package var line: Int
+      package var condition: String
+      package var outcome: Outcome
       /// The name of the action, or the name of the property in quotes.
-      public var part: String
+      package var part: String
 
-      public init(line: Int, condition: String, outcome: Outcome, part: String) {
+      package init(line: Int, condition: String, outcome: Outcome, part: String) {
         self.line = line
         self.condition = condition
         self.outcome = outcome
@@ -23,17 +23,17 @@ extension Report {
     }
 
     /// The number of examined states.
-    public var states: Int
-    public var conditions: [Condition]
+    package var states: Int
+    package var conditions: [Condition]
 
-    public init(states: Int, conditions: [Condition]) {
+    package init(states: Int, conditions: [Condition]) {
       self.states = states
       self.conditions = conditions
     }
   }
 
   /// Lines that list the conditions that are redundant, or that the model does not exercise.
-  public func conditionList(_ style: Style) -> [String] {
+  package func conditionList(_ style: Style) -> [String] {
     guard let conditions, !conditions.conditions.isEmpty else { return [] }
     return ["conditions that never varied in \(counted(conditions.states, "state")):"]
       + conditions.conditions.map { condition in

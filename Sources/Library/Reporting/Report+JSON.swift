@@ -39,17 +39,17 @@ extension Report: JSONRecord {
     .sparse("mayStopEverywhere", \.facts.mayStopEverywhere) { $0.facts.mayStopEverywhere },
   ]
 
-  public var json: JSON {
+  package var json: JSON {
     let json = Self.keys.json(of: self)
     guard !hasCountedNewStates else { return json }
     return json.replacing("actions", by: actions.map { $0.json.replacing("newStates", by: .null) }.json)
   }
 
   /// Decodes the output of `json`. Returns nil for any other value.
-  public init?(_ json: JSON) { self.init(json: json) }
+  package init?(_ json: JSON) { self.init(json: json) }
 
   /// The public form of the report, without the fields that only the command needs.
-  public var published: JSON {
+  package var published: JSON {
     var copy = self
     copy.sums = []
     copy.facts.lemmas = []
@@ -167,7 +167,7 @@ extension Report.Trace: JSONRecord {
     .sparse("presentation", \.presentation) { $0.presentation != .blank },
   ]
 
-  public var json: JSON {
+  package var json: JSON {
     var rest = self
     rest.steps = []
     // Share the JSON of consecutive steps, because their states are mostly the same, and a trace can have millions of
@@ -177,7 +177,7 @@ extension Report.Trace: JSONRecord {
     return Self.keys.json(of: rest).replacing("steps", by: .array(shared))
   }
 
-  public init(_ json: JSON) {
+  package init(_ json: JSON) {
     self.init(partial: json.without("steps"))
     steps = json["steps"].array.map { step in
       Report.Step(partial: step.replacing("changes", by: step["changes"].array.map { Report.Change(partial: $0) }.json))
@@ -185,7 +185,7 @@ extension Report.Trace: JSONRecord {
   }
 
   /// The trace without the text form and the type of its states.
-  public var published: Report.Trace {
+  package var published: Report.Trace {
     var copy = withoutPresentation
     copy.shape = .null
     for index in steps.indices { copy.steps[index].lines = [] }

@@ -2,18 +2,18 @@ import DistCheckKernel
 
 extension Report {
   /// A step or an initial state that the abstract specification does not allow, in the terms of that specification.
-  public struct Image: Equatable, Sendable {
+  package struct Image: Equatable, Sendable {
     /// The name of the abstract specification, such as `Consensus<2>`.
-    public var specification: String = ""
+    package var specification: String = ""
     /// The changes to the abstract state. Nil for an initial state.
-    public var changes: [Change]?
-    public var state: JSON = .null
+    package var changes: [Change]?
+    package var state: JSON = .null
     /// The whole state as lines of path and text.
-    public var lines: [Line] = []
+    package var lines: [Line] = []
   }
 
   /// Lines that explain why the abstract specification does not allow the last step of the trace.
-  public func refusal(_ style: Style) -> [String] {
+  package func refusal(_ style: Style) -> [String] {
     fault == nil ? violatedProperty?.image?.refusal(style) ?? [] : []
   }
 }
@@ -26,7 +26,7 @@ extension Report.Image {
     return ["\(specification) does not allow the last step, which maps to:"] + changes.map { "  \($0.text(style))" }
   }
 
-  public init(_ image: Refinement.Image) {
+  package init(_ image: Refinement.Image) {
     specification = image.name
     changes = image.changes.map { $0.map { Report.Change($0) } }
     state = JSON(image.state)

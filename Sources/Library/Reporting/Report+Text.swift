@@ -2,7 +2,7 @@ import DistCheckKernel
 
 extension Report {
   /// One line with the verdict, whether it was expected, and whether the search can miss violations.
-  public func headline(_ style: Style) -> String { "\(style.bold(model)): \(outcome(style))" }
+  package func headline(_ style: Style) -> String { "\(style.bold(model)): \(outcome(style))" }
 
   /// The headline without the model's name.
   package func outcome(_ style: Style) -> String {
@@ -75,7 +75,7 @@ extension Report {
   }
 
   /// The verdict in a few words, for a table.
-  public var finding: String {
+  package var finding: String {
     switch verdict {
     case .holds: "holds"
     case .violated: violation
@@ -106,7 +106,7 @@ extension Report {
   }
 
   /// How much was explored, in one line.
-  public func counts() -> String {
+  package func counts() -> String {
     if let steps = scenario?.steps { return "a scenario, \(counted(steps, "step")) taken" }
 
     let states =
@@ -125,7 +125,7 @@ extension Report {
   }
 
   /// Further remarks: unmet expectations, actions that are never enabled, states that were left out.
-  public func remarks(_ style: Style) -> [String] { Remarks(report: self, style: style).all }
+  package func remarks(_ style: Style) -> [String] { Remarks(report: self, style: style).all }
 
   package var allocationNotes: [String] {
     allocations.map { allocation in
@@ -148,7 +148,7 @@ extension Report {
   }
 
   /// The fairness assumptions that would exclude the counterexample.
-  public func exclusions(_ style: Style) -> [String] {
+  package func exclusions(_ style: Style) -> [String] {
     guard fault == nil, let property = violatedProperty, let temporal = property.temporal else { return [] }
     if temporal.excludedBy.isEmpty {
       return [style.dim("adding fairness to any single action would not exclude this behaviour")]
@@ -161,7 +161,7 @@ extension Report {
   }
 
   /// The actions with how often each was enabled, taken, and led to a new state.
-  public func coverageTable() -> [String] {
+  package func coverageTable() -> [String] {
     var rows = [["action", "enabled", "taken", "to new states"]]
     for action in shownActions {
       let name = action.name + (action.fault.map { " (fault: \($0))" } ?? "")

@@ -4,62 +4,62 @@ import DistCheckKernel
 /// text or JSON.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
-public struct Report: Equatable, Sendable {
-  public static let schema = 1
+package struct Report: Equatable, Sendable {
+  package static let schema = 1
 
-  public var specification: String = ""
-  public var model: String = ""
-  public var constants: [JSON.Member] = []
-  public var strategy: SearchOptions.Strategy = .breadthFirst
-  public var verdict: CheckResult.Verdict = .inconclusive
-  public var isComplete: Bool = false
-  public var stopReason: StopReason?
+  package var specification: String = ""
+  package var model: String = ""
+  package var constants: [JSON.Member] = []
+  package var strategy: SearchOptions.Strategy = .breadthFirst
+  package var verdict: CheckResult.Verdict = .inconclusive
+  package var isComplete: Bool = false
+  package var stopReason: StopReason?
   /// The action or property that was still running when the search stopped: `action Up`.
-  public var unfinished: String?
-  public var distinctStates: Int = 0
-  public var generatedStates: Int = 0
-  public var depth: Int = 0
-  public var unexploredStates: Int = 0
-  public var statesOutsideConstraint: Int = 0
-  public var seconds: Double = 0
-  public var peakMemory: Int = 0
-  public var searchMemory: Int = 0
-  public var spilledBytes: Int = 0
+  package var unfinished: String?
+  package var distinctStates: Int = 0
+  package var generatedStates: Int = 0
+  package var depth: Int = 0
+  package var unexploredStates: Int = 0
+  package var statesOutsideConstraint: Int = 0
+  package var seconds: Double = 0
+  package var peakMemory: Int = 0
+  package var searchMemory: Int = 0
+  package var spilledBytes: Int = 0
   /// Why spilling to disk stopped: the path and the reason.
-  public var diskFailure: String?
+  package var diskFailure: String?
   /// Whether checkpoints were written, if they were requested.
-  public var checkpoint: Checkpoint?
-  public var stateBits: Int = 0
-  public var threads: Int = 0
+  package var checkpoint: Checkpoint?
+  package var stateBits: Int = 0
+  package var threads: Int = 0
   /// Contention between the threads; nil if there was only one.
-  public var contention: Contention?
+  package var contention: Contention?
   /// The statistics of each rank in a distributed search. Empty for other searches.
-  public var ranks: [RankStatistics] = []
+  package var ranks: [RankStatistics] = []
   package var facts: SearchFacts = SearchFacts()
   /// 0, except in reports that releases up to 0.4.3 have saved.
-  public var sievedStates: Int = 0
+  package var sievedStates: Int = 0
   /// Empty, except in reports that releases up to 0.4.3 have saved: the networks whose dead messages were removed.
   package var deadMessages: [String] = []
   /// The reductions that were applied, such as `symmetry`, `partial-order` or `dead-fields`.
-  public var reductions: [String] = []
+  package var reductions: [String] = []
   /// In a reduced search, the actions and properties whose formulas were not checked against the compiled code on every
   /// branch.
-  public var unvalidatedParts: [String] = []
+  package var unvalidatedParts: [String] = []
   /// Sentences that say which parts `--reduce` gave up on, or why it removed nothing.
   package var reductionNotes: [String] = []
-  public var loss: Loss?
+  package var loss: Loss?
   /// The checksums of the self-check. Only the command uses them.
-  public var sums: [[String]] = []
-  public var properties: [Property] = []
-  public var actions: [Action] = []
-  public var fault: Fault?
+  package var sums: [[String]] = []
+  package var properties: [Property] = []
+  package var actions: [Action] = []
+  package var fault: Fault?
   /// The fault budget, and the fewest faults that violate a property. Nil without a budget.
-  public var faults: FaultFindings?
+  package var faults: FaultFindings?
   /// Conditions that the explored states do not exercise; nil if conditions were not measured.
-  public var conditions: ConditionCoverage?
+  package var conditions: ConditionCoverage?
   /// The actions and properties that allocate on the heap each time they are evaluated.
-  public var allocations: [Allocation] = []
-  public var expectation: Expectation = .blank
+  package var allocations: [Allocation] = []
+  package var expectation: Expectation = .blank
   /// Parts of the specification that have no effect or leave behaviour out.
   package var specificationRemarks: [Remark] = []
   package var quantities: [Quantity] = []
@@ -88,46 +88,46 @@ public struct Report: Equatable, Sendable {
     package var disabledStep: String?
   }
 
-  public struct Property: Equatable, Sendable {
-    public var name: String = ""
+  package struct Property: Equatable, Sendable {
+    package var name: String = ""
     /// The line of the declaration; nil for the deadlock check, which has none.
-    public var line: Int?
-    public var kind: CheckResult.Property.Kind = .always
-    public var verdict: CheckResult.Property.Verdict = .inconclusive
-    public var temporal: CheckResult.Temporal?
-    public var trace: Trace?
+    package var line: Int?
+    package var kind: CheckResult.Property.Kind = .always
+    package var verdict: CheckResult.Property.Verdict = .inconclusive
+    package var temporal: CheckResult.Temporal?
+    package var trace: Trace?
     /// For a violated refinement, the step that the abstract specification does not allow.
-    public var image: Image?
+    package var image: Image?
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
-  public struct Checkpoint: Equatable, Sendable {
-    public var isWritten: Bool = false
-    public var failure: String?
+  package struct Checkpoint: Equatable, Sendable {
+    package var isWritten: Bool = false
+    package var failure: String?
   }
 
-  public struct Action: Equatable, Sendable {
-    public var name: String = ""
-    public var line: Int = 0
-    public var isOptional: Bool = false
+  package struct Action: Equatable, Sendable {
+    package var name: String = ""
+    package var line: Int = 0
+    package var isOptional: Bool = false
     /// The kind of fault, if the action is a fault.
-    public var fault: String?
-    public var coverage: ActionCoverage = ActionCoverage()
+    package var fault: String?
+    package var coverage: ActionCoverage = ActionCoverage()
     /// Whether the library added the action. Users do not see it, but the self-check needs its position.
     package var isImplicit = false
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
-  public struct Fault: Equatable, Sendable {
-    public var message: String = ""
-    public var place: String = ""
+  package struct Fault: Equatable, Sendable {
+    package var message: String = ""
+    package var place: String = ""
     /// The line of the specification, once it is known.
-    public var line: Int?
+    package var line: Int?
     /// Code addresses in the compiled specification, from which the line can be found.
-    public var frames: [UInt64] = []
-    public var trace: Trace?
+    package var frames: [UInt64] = []
+    package var trace: Trace?
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
     package var capacityError: CapacityError?
@@ -137,22 +137,22 @@ public struct Report: Equatable, Sendable {
     package var lacksReason: Bool = false
   }
 
-  public struct Allocation: Equatable, Sendable {
+  package struct Allocation: Equatable, Sendable {
     /// The code that allocates, such as `action Up` or `property "calm"`.
-    public var place: String = ""
+    package var place: String = ""
     /// The line of the specification, once it is known.
-    public var line: Int?
-    public var frames: [UInt64] = []
+    package var line: Int?
+    package var frames: [UInt64] = []
   }
 
-  public struct Expectation: Equatable, Sendable {
-    public var outcome: String
-    public var mismatches: [String]
-    public init(outcome: String, mismatches: [String]) {
+  package struct Expectation: Equatable, Sendable {
+    package var outcome: String
+    package var mismatches: [String]
+    package init(outcome: String, mismatches: [String]) {
       self.outcome = outcome
       self.mismatches = mismatches
     }
-    public var isMet: Bool { mismatches.isEmpty }
+    package var isMet: Bool { mismatches.isEmpty }
 
     package var expectsToHold: Bool { outcome == "holds" }
 
@@ -161,19 +161,19 @@ public struct Report: Equatable, Sendable {
     }
   }
 
-  public struct Trace: Equatable, Sendable {
-    public var token: String = ""
+  package struct Trace: Equatable, Sendable {
+    package var token: String = ""
     /// For a lasso, the index of the step that the last step leads back to. It is the last index if the behaviour stops
     /// there.
-    public var loop: Int?
-    public var steps: [Step] = []
+    package var loop: Int?
+    package var steps: [Step] = []
     /// Lines that name the values in the last state that cause the violation. Empty if no individual values can be
     /// blamed.
-    public var reasons: [String] = []
+    package var reasons: [String] = []
     /// A sentence about the first message that overtakes another, because their field names give them different links.
     package var overtaking: String?
     /// The complexity of the trace, if it was chosen as the simplest of its length.
-    public var simplicity: Simplicity?
+    package var simplicity: Simplicity?
     /// The number of steps missing from the middle of `steps`. Only traces that are printed as text omit any.
     var omittedSteps = 0
     /// The specification with its constants as Swift source: `Raft<3>(maxTerm: 2)`.
@@ -190,53 +190,53 @@ public struct Report: Equatable, Sendable {
     package var length: Int { steps.count + omittedSteps }
   }
 
-  public struct Step: Equatable, Sendable {
-    public var action: String?
-    public var arguments: [JSON] = []
+  package struct Step: Equatable, Sendable {
+    package var action: String?
+    package var arguments: [JSON] = []
     /// The action with its arguments, such as `RMPrepare(2)`.
-    public var title: String = ""
+    package var title: String = ""
     /// The kind of fault, if the action is a fault.
-    public var fault: String?
-    public var changes: [Change] = []
+    package var fault: String?
+    package var changes: [Change] = []
     /// For a step in the loop of a liveness counterexample, the fairness assumptions that this step satisfies.
-    public var fairness: [String] = []
+    package var fairness: [String] = []
     /// The process that takes the step, and the messages that it sends and receives.
-    public var interaction = Interaction()
+    package var interaction = Interaction()
     /// Whether the step only lets time pass.
     package var isTick = false
     /// The note and the result that a driver reported for the step.
     package var notes: [String] = []
-    public var state: JSON = .null
+    package var state: JSON = .null
     /// The whole state as lines of path and text.
-    public var lines: [Line] = []
+    package var lines: [Line] = []
   }
 
-  public struct Change: Equatable, Sendable {
-    public var path: String = ""
-    public var before: String?
-    public var after: String?
-    public var added: [String] = []
-    public var removed: [String] = []
+  package struct Change: Equatable, Sendable {
+    package var path: String = ""
+    package var before: String?
+    package var after: String?
+    package var added: [String] = []
+    package var removed: [String] = []
   }
 
-  public struct Line: Equatable, Sendable {
-    public var path: String = ""
-    public var text: String = ""
+  package struct Line: Equatable, Sendable {
+    package var path: String = ""
+    package var text: String = ""
     /// The elements of the value, if its text is long.
-    public var elements: [String] = []
+    package var elements: [String] = []
   }
 }
 
 extension Report.Fault {
   /// An evaluation error that happened before the search began.
-  public init(message: String, line: Int?, frames: [UInt64]) {
+  package init(message: String, line: Int?, frames: [UInt64]) {
     self.init(message: message, place: "", line: line, frames: frames, trace: nil)
   }
 }
 
 extension Report {
   /// The report of a search.
-  public init(
+  package init(
     _ result: CheckResult, specification: String, model: String, allocations: [DistCheckKernel.Allocation] = [],
     expectation: Expectation
   ) {
@@ -269,7 +269,6 @@ extension Report {
     contention = result.contention
     ranks = result.ranks
     facts = result.facts
-    sievedStates = result.sievedStates
     spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description
     checkpoint = result.checkpoint.map {
@@ -334,7 +333,7 @@ extension Report {
   }
 
   /// Withdraws the verdict, because another build of the specification disagrees.
-  public mutating func differ(_ difference: String) {
+  package mutating func differ(_ difference: String) {
     verdict = .specificationError
     isComplete = false
     properties = properties.map {
@@ -348,12 +347,12 @@ extension Report {
   package var shownActions: [Action] { actions.filter { !$0.isImplicit } }
 
   /// The trace that leads to the evaluation error or violation, if there is one.
-  public var counterexample: Trace? {
+  package var counterexample: Trace? {
     fault?.trace ?? violatedProperty?.trace
   }
 
   /// Whether the search was depth-first, in which case its traces need not be the shortest.
-  public var isDepthFirst: Bool { strategy == .depthFirst }
+  package var isDepthFirst: Bool { strategy == .depthFirst }
 
   package var hasAnyMessages: Bool { facts.coreCount != nil }
 
@@ -364,7 +363,7 @@ extension Report {
 
   /// The violated property that the report shows. This is the expected property if it was violated, and otherwise the
   /// one with the shortest counterexample.
-  public var violatedProperty: Property? {
+  package var violatedProperty: Property? {
     let violated = properties.filter { $0.verdict == .violated }
     func isExpected(_ property: Property) -> Bool {
       expectation.expectsViolation(of: property.name, kind: property.kind)
@@ -375,7 +374,7 @@ extension Report {
 }
 
 extension Report.Trace {
-  public init(_ trace: DistCheckKernel.Trace) { self.init(trace, isAbridged: false) }
+  package init(_ trace: DistCheckKernel.Trace) { self.init(trace, isAbridged: false) }
 
   init(_ trace: DistCheckKernel.Trace, isAbridged: Bool) {
     token = trace.token.description
@@ -424,7 +423,7 @@ extension Report.Change {
 extension JSON {
   /// Converts a value of a specification to JSON. Sets and sequences become arrays, and maps become objects. An enum
   /// case with a payload becomes an object with a `case` member.
-  public init(_ value: Value) {
+  package init(_ value: Value) {
     switch value {
     case .variant(_, .name(let text)) where value.asString != nil: self = .string(text)
     case .variant(_, .name(let text)) where value.asDouble != nil:

@@ -16,13 +16,13 @@ extension SimulationReport: JSONRecord {
     .sparse("notes", \.notes), .sparse("flatCollections", \.rewriting),
   ]
 
-  public var json: JSON { Self.keys.json(of: self) }
+  package var json: JSON { Self.keys.json(of: self) }
 
   /// Decodes the output of `json`. Returns nil for any other value.
-  public init?(_ json: JSON) { self.init(json: json) }
+  package init?(_ json: JSON) { self.init(json: json) }
 
   /// The public form of the report, without the fields that only the command needs.
-  public var published: JSON {
+  package var published: JSON {
     var copy = self
     copy.fault?.frames = []
     copy.fault?.trace = fault?.trace?.published

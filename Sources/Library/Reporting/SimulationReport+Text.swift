@@ -1,6 +1,6 @@
 extension SimulationReport {
   /// One line that says what was found, whether that was expected, and that the search was random.
-  public func headline(_ style: Style) -> String { "\(style.bold(model)): \(outcome(style))" }
+  package func headline(_ style: Style) -> String { "\(style.bold(model)): \(outcome(style))" }
 
   /// The headline without the model's name.
   package func outcome(_ style: Style) -> String {
@@ -28,7 +28,7 @@ extension SimulationReport {
   }
 
   /// Lines with the amount of work done, and the settings that reproduce the simulation.
-  public func counts() -> [String] {
+  package func counts() -> [String] {
     let rate = seconds > 0 ? Int(Double(steps) / seconds) : 0
     let how = strategy + (changePoints.map { " with \($0) change \($0 == 1 ? "point" : "points")" } ?? "")
     return [
@@ -39,7 +39,7 @@ extension SimulationReport {
   }
 
   /// A phrase such as `shortened from 62 to 39 states`, or nil if there is no counterexample.
-  public func shortening() -> String? {
+  package func shortening() -> String? {
     guard let origin, let trace = counterexample else { return nil }
     let count = trace.steps.count
     if count < origin.length { return "shortened from \(grouped(origin.length)) to \(grouped(count)) states" }
@@ -47,7 +47,7 @@ extension SimulationReport {
   }
 
   /// Further remarks: unmet expectations, and the goals and actions that no walk reached.
-  public func remarks(_ style: Style) -> [String] {
+  package func remarks(_ style: Style) -> [String] {
     var remarks = expectation.mismatches.map { verdict == .inconclusive ? style.yellow($0) : style.red($0) }
     remarks += links.lines(style) + notes.map(style.dim)
     guard verdict == .inconclusive else { return remarks }
@@ -70,7 +70,7 @@ extension SimulationReport {
   }
 
   /// Tables of the walks' lengths, why they ended, the goals that they reached and the actions that they took.
-  public func statistics() -> [String] {
+  package func statistics() -> [String] {
     let mean = fixed(lengths.mean, digits: 1)
     var lines = ["states per walk: \(grouped(lengths.shortest)) to \(grouped(lengths.longest)), mean \(mean)"]
     lines += histogram().map { "  \($0)" }

@@ -4,69 +4,69 @@ import DistCheckKernel
 /// formats it as text or JSON.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
-public struct SimulationReport: Equatable, Sendable {
-  public static let schema = 1
+package struct SimulationReport: Equatable, Sendable {
+  package static let schema = 1
 
-  public var specification: String = ""
-  public var model: String = ""
-  public var constants: [JSON.Member] = []
-  public var verdict: CheckResult.Verdict = .inconclusive
-  public var stopReason: StopReason?
+  package var specification: String = ""
+  package var model: String = ""
+  package var constants: [JSON.Member] = []
+  package var verdict: CheckResult.Verdict = .inconclusive
+  package var stopReason: StopReason?
   /// The name of the strategy: `uniform`, `swarm` or `pct`.
-  public var strategy: String = ""
-  public var changePoints: Int?
-  public var seed: Int = 0
-  public var depth: Int = 0
-  public var walks: Int = 0
+  package var strategy: String = ""
+  package var changePoints: Int?
+  package var seed: Int = 0
+  package var depth: Int = 0
+  package var walks: Int = 0
   package var restarts: Int = 0
-  public var steps: Int = 0
-  public var checkedStates: Int = 0
-  public var statesOutsideConstraint: Int = 0
-  public var seconds: Double = 0
-  public var peakMemory: Int = 0
-  public var threads: Int = 0
-  public var lengths: SimulationResult.Lengths = .blank
-  public var endings: SimulationResult.Endings = .blank
+  package var steps: Int = 0
+  package var checkedStates: Int = 0
+  package var statesOutsideConstraint: Int = 0
+  package var seconds: Double = 0
+  package var peakMemory: Int = 0
+  package var threads: Int = 0
+  package var lengths: SimulationResult.Lengths = .blank
+  package var endings: SimulationResult.Endings = .blank
   /// The walk that found a violation, and its length before shrinking.
-  public var origin: SimulationResult.Origin?
+  package var origin: SimulationResult.Origin?
   /// Whether the walks were searched for lassos that violate temporal properties.
-  public var checksLiveness = false
-  public var properties: [Property] = []
-  public var actions: [Action] = []
-  public var fault: Report.Fault?
-  public var expectation: Report.Expectation = .blank
+  package var checksLiveness = false
+  package var properties: [Property] = []
+  package var actions: [Action] = []
+  package var fault: Report.Fault?
+  package var expectation: Report.Expectation = .blank
   package var quantities: [Quantity] = []
   package var fixedInputs: [FixedInput] = []
   package var notes: [String] = []
   package var links: [InferredLinks] = []
   package var rewriting: Rewriting?
 
-  public struct Property: Equatable, Sendable {
-    public var name: String = ""
+  package struct Property: Equatable, Sendable {
+    package var name: String = ""
     /// The line of the declaration; nil for the deadlock check, which has none.
-    public var line: Int?
-    public var kind: CheckResult.Property.Kind = .always
-    public var verdict: CheckResult.Property.Verdict = .inconclusive
+    package var line: Int?
+    package var kind: CheckResult.Property.Kind = .always
+    package var verdict: CheckResult.Property.Verdict = .inconclusive
     /// For a `Sometimes` property, the number of walks that reached a state that satisfies it.
-    public var walks: Int = 0
-    public var trace: Report.Trace?
+    package var walks: Int = 0
+    package var trace: Report.Trace?
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
-  public struct Action: Equatable, Sendable {
-    public var name: String = ""
-    public var line: Int = 0
-    public var isOptional: Bool = false
-    public var enabled: Int = 0
-    public var taken: Int = 0
+  package struct Action: Equatable, Sendable {
+    package var name: String = ""
+    package var line: Int = 0
+    package var isOptional: Bool = false
+    package var enabled: Int = 0
+    package var taken: Int = 0
     /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 }
 
 extension SimulationReport {
-  public init(
+  package init(
     _ result: SimulationResult, specification: String, model: String, expectation: Report.Expectation
   ) {
     self.specification = specification
@@ -117,8 +117,8 @@ extension SimulationReport {
     }
   }
 
-  public var violatedProperty: Property? { properties.first { $0.verdict == .violated } }
+  package var violatedProperty: Property? { properties.first { $0.verdict == .violated } }
 
   /// The trace that leads to the evaluation error or violation, if there is one.
-  public var counterexample: Report.Trace? { fault?.trace ?? violatedProperty?.trace }
+  package var counterexample: Report.Trace? { fault?.trace ?? violatedProperty?.trace }
 }

@@ -4,7 +4,7 @@ extension StateDiagram {
   /// The diagram in Graphviz's DOT language.
   ///
   /// - Parameter title: The caption below the diagram.
-  public func dot(title: String) -> String {
+  package func dot(title: String) -> String {
     var lines = [
       "digraph states {", "  \(label([title])); labelloc=b; fontname=Helvetica;",
       "  node [shape=box, style=rounded, fontname=Helvetica, fontsize=11];",

@@ -85,11 +85,11 @@ extension Report.Line {
   /// Text of up to this many characters fits on a line in every view, so it is never split into elements.
   private static let alwaysFits = 20
 
-  public static func text(of lines: [Report.Line], width: Int) -> [String] {
+  package static func text(of lines: [Report.Line], width: Int) -> [String] {
     StateFormatter(width: width).text(of: lines)
   }
 
-  public static func summary(of lines: [Report.Line], width: Int = 100) -> [Report.Line] {
+  package static func summary(of lines: [Report.Line], width: Int = 100) -> [Report.Line] {
     StateFormatter(width: width).summary(of: lines)
   }
 

@@ -102,7 +102,7 @@ extension Report.Trace {
   /// - Parameters:
   ///   - isFull: Whether to show the whole state at each step, instead of only the changes.
   ///   - columns: The width that lines should fit, where there is a choice.
-  public func text(_ style: Style, isFull: Bool = false, columns: Int = 100) -> [String] {
+  package func text(_ style: Style, isFull: Bool = false, columns: Int = 100) -> [String] {
     TraceFormatter(trace: self, style: style, isFull: isFull, columns: columns).text
   }
 
@@ -167,7 +167,7 @@ extension Simplicity {
 }
 
 extension Report.Change {
-  public func text(_ style: Style) -> String {
+  package func text(_ style: Style) -> String {
     if let before, let after { return "\(path): \(style.dim(before)) → \(style.cyan(after))" }
     return "\(path): \(parts(style).joined(separator: ", "))"
   }

@@ -1,22 +1,22 @@
 // The parts of a report about the files of a log, and about the processes that wrote them.
 extension VerificationReport {
-  public struct File: ReflectedCodable, Equatable, Sendable {
-    public var name: String
+  package struct File: ReflectedCodable, Equatable, Sendable {
+    package var name: String
     /// If this file is part of a rotated log, the name of that log's current file. Otherwise, the file's own name.
-    public var log: String
+    package var log: String
     /// A description of the file's format, such as `gzip, JSON behind a prefix`.
-    public var format = ""
+    package var format = ""
     /// The number of lines in the file. `matched` counts the lines that had fields, `skipped` counts the matched lines
     /// that the mapping skipped, and `checked` counts the lines that were compared with the specification.
-    public var read = 0
-    public var matched = 0
-    public var skipped = 0
-    public var checked = 0
+    package var read = 0
+    package var matched = 0
+    package var skipped = 0
+    package var checked = 0
     /// The number of lines without fields, such as those of a stack trace. `otherText` has the first few.
-    public var other = 0
-    public var otherText: [Place] = []
+    package var other = 0
+    package var otherText: [Place] = []
     /// The file's last line, if it was cut off and therefore ignored. Its `text` holds the reason.
-    public var cutOff: Place?
+    package var cutOff: Place?
 
     package init(name: String, log: String) {
       self.name = name
@@ -24,27 +24,27 @@ extension VerificationReport {
     }
   }
 
-  public struct Ordering: ReflectedCodable, Equatable, Sendable {
-    public enum Means: String, Codable, Sendable { case lines, clocks, messages, spans, times }
+  package struct Ordering: ReflectedCodable, Equatable, Sendable {
+    package enum Means: String, Codable, Sendable { case lines, clocks, messages, spans, times }
 
-    public var processes = 1
+    package var processes = 1
     /// The kinds of information that were used to order the lines, such as clocks or messages. Empty if nothing orders
     /// the lines of different processes.
-    public var means = [Means.lines]
-    public var skew: Double?
+    package var means = [Means.lines]
+    package var skew: Double?
     /// Whether the log was rejected without trying every event order, because some events appeared to commute.
-    public var isReduced = false
+    package var isReduced = false
   }
 
   /// The status of a process at the point where no order of the events can continue.
-  public struct Process: ReflectedCodable, Equatable, Sendable {
-    public enum Standing: String, Codable, Sendable { case blamed, stuck, waits, finished }
+  package struct Process: ReflectedCodable, Equatable, Sendable {
+    package enum Standing: String, Codable, Sendable { case blamed, stuck, waits, finished }
 
-    public var name: String
-    public var standing: Standing
+    package var name: String
+    package var standing: Standing
     /// The process's next line. `waitsFor` is the line that must come before it.
-    public var place: Place?
-    public var waitsFor: Place?
+    package var place: Place?
+    package var waitsFor: Place?
 
     package init(name: String, standing: Standing, place: Place? = nil, waitsFor: Place? = nil) {
       self.name = name

@@ -1,8 +1,8 @@
 extension VerificationReport {
-  public static let schema = 1
+  package static let schema = 1
 
   /// The report in its public JSON format.
-  public var json: JSON {
+  package var json: JSON {
     let what = JSON.object([
       "schema": .integer(Self.schema), "spec": .string(specification), "mapping": JSON(mapping),
       "logs": logs.json, "constants": .object(constants), "verdict": .string(verdict.rawValue),
@@ -107,8 +107,8 @@ extension VerificationReport.Goal: JSONRecord {
   ]
 
   /// The goal as JSON. Coverage files use the same format.
-  public var json: JSON { Self.keys.json(of: self) }
-  public init(_ json: JSON) { self.init(partial: json) }
+  package var json: JSON { Self.keys.json(of: self) }
+  package init(_ json: JSON) { self.init(partial: json) }
 }
 
 extension VerificationReport.Action: JSONRecord {

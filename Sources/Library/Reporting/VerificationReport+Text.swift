@@ -1,6 +1,6 @@
 extension VerificationReport {
   /// The verdict as text, with the reasons if the log is rejected.
-  public func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
+  package func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
     var lines = [headline(style), "  " + counts]
     lines += (fileLines + remarks).map { "  " + style.dim($0) }
     if let rejection { lines += rejection.text(style, in: specification, withFile: logs.count > 1) }
@@ -118,7 +118,7 @@ extension VerificationReport.Place {
 
 extension VerificationReport.Rejection {
   /// The reason for the rejection as plain text, for programs that validate their own events at run time.
-  public var explanation: String { text(.plain, in: "", withFile: false).dropFirst().joined(separator: "\n") }
+  package var explanation: String { text(.plain, in: "", withFile: false).dropFirst().joined(separator: "\n") }
 
   package func text(_ style: Style, in specification: String, withFile: Bool) -> [String] {
     var lines = ["", "  \(style.dim(withFile ? "\(place.file):\(place.line):" : "\(place.line):")) \(place.text)"]

@@ -4,8 +4,8 @@ import DistCheckKernel
 /// command, which formats it as text or JSON.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
-public struct VerificationReport: Codable, Equatable, Sendable {
-  public enum Verdict: String, Codable, Sendable {
+package struct VerificationReport: Codable, Equatable, Sendable {
+  package enum Verdict: String, Codable, Sendable {
     /// The lines are a behaviour of the specification, or the beginning of one.
     case accepted
     case rejected
@@ -17,49 +17,49 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     case specificationError = "spec-error"
   }
 
-  public var specification: String
-  public var mapping: String?
-  public var logs: [String]
-  public var constants: [JSON.Member] = []
-  public var verdict: Verdict
+  package var specification: String
+  package var mapping: String?
+  package var logs: [String]
+  package var constants: [JSON.Member] = []
+  package var verdict: Verdict
   /// Why the verdict is inconclusive, such as `states`, `memory`, `time`, `interrupt` or `orders`.
-  public var stopReason: String?
-  public var strategy: String
+  package var stopReason: String?
+  package var strategy: String
   /// Whether the log begins in the initial states of the specification, instead of states that the mapping gives.
-  public var beginsAsSpecified = true
+  package var beginsAsSpecified = true
   /// The number of lines that were read. `skippedLines` counts those that the mapping ignored.
-  public var lines = 0
-  public var skippedLines = 0
+  package var lines = 0
+  package var skippedLines = 0
   /// The number of possible states after the last line. `mostStates` is the largest such number after any line.
-  public var states = 0
-  public var mostStates = 0
-  public var seconds = 0.0
-  public var peakMemory = 0
+  package var states = 0
+  package var mostStates = 0
+  package var seconds = 0.0
+  package var peakMemory = 0
   /// The log's names for identities, by type.
-  public var names: [Names] = []
+  package var names: [Names] = []
   /// The limit on possible states, if the log exceeded it.
-  public var limit: Int?
+  package var limit: Int?
   /// Fields in the first lines that the mapping does not read. `fieldsNotFound` has the fields that the mapping asks
   /// for, but that no line has.
-  public var fieldsNotRead: [String] = []
-  public var fieldsNotFound: [String] = []
+  package var fieldsNotRead: [String] = []
+  package var fieldsNotFound: [String] = []
   /// A property that may have been violated: some behaviours that match the log violate it, but others satisfy all
   /// properties.
-  public var possiblyBroken: Broken?
-  public var broken: Broken?
-  public var rejection: Rejection?
-  public var fault: Fault?
-  public var coverage: [Action] = []
-  public var goals: [Goal] = []
+  package var possiblyBroken: Broken?
+  package var broken: Broken?
+  package var rejection: Rejection?
+  package var fault: Fault?
+  package var coverage: [Action] = []
+  package var goals: [Goal] = []
   /// For `--explain`, a drawing of the behaviours that fit the log.
-  public var graph: [String] = []
+  package var graph: [String] = []
   /// The longest behaviour that fits, if the log is rejected or violates a property.
-  public var trace: Report.Trace?
-  public var files: [File] = []
+  package var trace: Report.Trace?
+  package var files: [File] = []
   /// How the lines of different processes were ordered.
-  public var ordering = Ordering()
+  package var ordering = Ordering()
   /// Sentences about assumptions, and about input that was left out or not understood.
-  public var notes: [String] = []
+  package var notes: [String] = []
   /// The values of `--allow` with which the log would be accepted.
   package var unallowedGaps: [String] = []
   package var optionsForGaps: String { unallowedGaps.map { "--allow \($0)" }.joined(separator: " ") }
@@ -75,129 +75,129 @@ public struct VerificationReport: Codable, Equatable, Sendable {
       fault, coverage, goals, graph, files, ordering, notes, unallowedGaps, timeline
   }
 
-  public struct Names: ReflectedCodable, Equatable, Sendable {
-    public var type: String
-    public var names: [String]
+  package struct Names: ReflectedCodable, Equatable, Sendable {
+    package var type: String
+    package var names: [String]
 
-    public init(type: String, names: [String]) {
+    package init(type: String, names: [String]) {
       self.type = type
       self.names = names
     }
   }
 
   /// A condition of a property, and the number of states that fit the log and satisfy it.
-  public struct Goal: ReflectedCodable, Equatable, Sendable {
-    public var property: String
+  package struct Goal: ReflectedCodable, Equatable, Sendable {
+    package var property: String
     /// `sometimes`, or `trigger` for the premise of a temporal property.
-    public var kind: String
-    public var states: Int
+    package var kind: String
+    package var states: Int
 
-    public init(property: String, kind: String, states: Int) {
+    package init(property: String, kind: String, states: Int) {
       self.property = property
       self.kind = kind
       self.states = states
     }
   }
 
-  public struct Place: ReflectedCodable, Equatable, Sendable {
-    public var file: String
-    public var line: Int
-    public var text: String
+  package struct Place: ReflectedCodable, Equatable, Sendable {
+    package var file: String
+    package var line: Int
+    package var text: String
 
-    public init(file: String, line: Int, text: String) {
+    package init(file: String, line: Int, text: String) {
       self.file = file
       self.line = line
       self.text = text
     }
   }
 
-  public struct Broken: ReflectedCodable, Equatable, Sendable {
-    public var property: String
-    public var place: Place
+  package struct Broken: ReflectedCodable, Equatable, Sendable {
+    package var property: String
+    package var place: Place
 
-    public init(property: String, place: Place) {
+    package init(property: String, place: Place) {
       self.property = property
       self.place = place
     }
   }
 
-  public struct Fault: ReflectedCodable, Equatable, Sendable {
-    public var message: String
+  package struct Fault: ReflectedCodable, Equatable, Sendable {
+    package var message: String
     /// The code that failed, such as `action RMPrepare(2)`.
-    public var part: String
-    public var place: Place
+    package var part: String
+    package var place: Place
 
-    public init(message: String, part: String, place: Place) {
+    package init(message: String, part: String, place: Place) {
       self.message = message
       self.part = part
       self.place = place
     }
   }
 
-  public struct Rejection: ReflectedCodable, Equatable, Sendable {
-    public var place: Place
-    public var actor: String?
+  package struct Rejection: ReflectedCodable, Equatable, Sendable {
+    package var place: Place
+    package var actor: String?
     /// How many states the specification could be in before the line.
-    public var states: Int
-    public var candidates: [Candidate]
-    public var isCut: Bool
-    public var allowed: [String]
-    public var furtherAllowed: Int
-    public var recent: [Step]
-    public var hints: [String]
+    package var states: Int
+    package var candidates: [Candidate]
+    package var isCut: Bool
+    package var allowed: [String]
+    package var furtherAllowed: Int
+    package var recent: [Step]
+    package var hints: [String]
     /// For a log whose events may be reordered, how many events fit in some order, and how many there are.
-    public var order: Order?
+    package var order: Order?
     /// Other events that could have come next, and do not fit.
-    public var others: [Other] = []
+    package var others: [Other] = []
     /// The status of each process, if the log has several.
-    public var processes: [Process] = []
+    package var processes: [Process] = []
   }
 
-  public struct Order: ReflectedCodable, Equatable, Sendable {
-    public var followed: Int
-    public var total: Int
+  package struct Order: ReflectedCodable, Equatable, Sendable {
+    package var followed: Int
+    package var total: Int
 
-    public init(followed: Int, total: Int) {
+    package init(followed: Int, total: Int) {
       self.followed = followed
       self.total = total
     }
   }
 
-  public struct Other: ReflectedCodable, Equatable, Sendable {
-    public var place: Place
-    public var candidates: [Candidate]
+  package struct Other: ReflectedCodable, Equatable, Sendable {
+    package var place: Place
+    package var candidates: [Candidate]
 
-    public init(place: Place, candidates: [Candidate]) {
+    package init(place: Place, candidates: [Candidate]) {
       self.place = place
       self.candidates = candidates
     }
   }
 
-  public struct Candidate: ReflectedCodable, Equatable, Sendable {
+  package struct Candidate: ReflectedCodable, Equatable, Sendable {
     /// The action with its arguments, such as `RMPrepare(2)`.
-    public var step: String
+    package var step: String
     /// The line of the specification that declares the action.
-    public var line: Int?
+    package var line: Int?
     /// Why the step does not fit: `not enabled`, `field`, `no instance` or `fails`.
-    public var reason: String
-    public var field: String?
-    public var logged: String?
-    public var specified: String?
+    package var reason: String
+    package var field: String?
+    package var logged: String?
+    package var specified: String?
     /// The number of examined states in which this reason applies.
-    public var states = 0
+    package var states = 0
     /// For a step that is not enabled, the condition of its guard that is false. `values` has the parts of the state
     /// that the condition read.
-    public var condition: String?
-    public var values: [String] = []
+    package var condition: String?
+    package var values: [String] = []
     /// If the step has no instance, sentences that say which of its arguments is to blame.
-    public var details: [String] = []
+    package var details: [String] = []
     package var instance: Instance?
     package var fileName: String?
     /// The path of the file that declares the action, unless it is the specification's main file. The command fills
     /// this in.
     package var companion: String?
 
-    public init(
+    package init(
       step: String, line: Int? = nil, reason: String, field: String? = nil, logged: String? = nil,
       specified: String? = nil
     ) {
@@ -210,13 +210,13 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     }
   }
 
-  public struct Step: ReflectedCodable, Equatable, Sendable {
-    public var file: String
-    public var line: Int
-    public var step: String
-    public var isHidden: Bool
+  package struct Step: ReflectedCodable, Equatable, Sendable {
+    package var file: String
+    package var line: Int
+    package var step: String
+    package var isHidden: Bool
 
-    public init(file: String, line: Int, step: String, isHidden: Bool) {
+    package init(file: String, line: Int, step: String, isHidden: Bool) {
       self.file = file
       self.line = line
       self.step = step
@@ -224,14 +224,14 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     }
   }
 
-  public struct Action: ReflectedCodable, Equatable, Sendable {
-    public var name: String
-    public var isOptional: Bool
-    public var taken: Int
-    public var enabled: Int
-    public var disabled: Int
+  package struct Action: ReflectedCodable, Equatable, Sendable {
+    package var name: String
+    package var isOptional: Bool
+    package var taken: Int
+    package var enabled: Int
+    package var disabled: Int
 
-    public init(name: String, isOptional: Bool, taken: Int, enabled: Int, disabled: Int) {
+    package init(name: String, isOptional: Bool, taken: Int, enabled: Int, disabled: Int) {
       self.name = name
       self.isOptional = isOptional
       self.taken = taken
@@ -240,7 +240,7 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     }
   }
 
-  public init(specification: String, mapping: String?, logs: [String], verdict: Verdict, strategy: String) {
+  package init(specification: String, mapping: String?, logs: [String], verdict: Verdict, strategy: String) {
     self.specification = specification
     self.mapping = mapping
     self.logs = logs
@@ -251,7 +251,7 @@ public struct VerificationReport: Codable, Equatable, Sendable {
 
 extension VerificationReport.Rejection {
   /// - Parameter placeOfLine: Maps a line number of the whole log to a file and a line in it.
-  public init(
+  package init(
     _ rejection: Rejection, hints: [Hint], place: VerificationReport.Place, actor: String?,
     placeOfLine: (Int) -> (file: String, line: Int)
   ) {
@@ -293,7 +293,7 @@ extension VerificationReport.Rejection {
 }
 
 extension Hint: CustomStringConvertible {
-  public var description: String {
+  package var description: String {
     switch kind {
     case .withoutLine: "It would fit without this line"
     case .swappedWithNext: "It would fit if this line and the next were swapped"

@@ -4,7 +4,7 @@ extension String {
   /// characters.
   ///
   /// - Parameter keepsColors: Whether the colours and weights that a `Style` sets are kept.
-  public func visible(keepsColors: Bool = false) -> String {
+  package func visible(keepsColors: Bool = false) -> String {
     guard unicodeScalars.contains(where: \.isControl) else { return self }
     var result = ""
     var rest = self[...]

@@ -4,24 +4,24 @@ import DistCheckKernel
 extension Explainer {
   /// A condition that has the same outcome in all sampled reachable states, but another outcome in some state that may
   /// be unreachable.
-  public struct Constant {
-    public enum Outcome {
+  package struct Constant {
+    package enum Outcome {
       case alwaysTrue, alwaysFalse
       /// The condition was never evaluated, because an earlier condition always short-circuited it.
       case neverEvaluated
     }
-    public var line: Int
+    package var line: Int
     /// The condition as it is written in the specification.
-    public var condition: String
-    public var outcome: Outcome
+    package var condition: String
+    package var outcome: Outcome
     /// The name of the action or property that contains the condition.
-    public var part: String
+    package var part: String
   }
 
-  public struct ConditionCoverage {
+  package struct ConditionCoverage {
     /// The minimum number of states in which each reported condition was examined.
-    public var states: Int
-    public var constants: [Constant] = []
+    package var states: Int
+    package var constants: [Constant] = []
   }
 
   /// Finds the conditions of guards and invariants that the reachable states do not exercise.
@@ -31,7 +31,7 @@ extension Explainer {
   /// that has had both outcomes is not examined further.
   ///
   /// - Parameter timeout: The time for all conditions together.
-  public func conditionCoverage(timeout: Duration, isStopped: () -> Bool) -> ConditionCoverage {
+  package func conditionCoverage(timeout: Duration, isStopped: () -> Bool) -> ConditionCoverage {
     let end = ContinuousClock.now + timeout
     let reached = reachedStates(atMost: 10_000, isStopped: isStopped)
     // Spread the sample over all reached states, because the first ones are very similar.

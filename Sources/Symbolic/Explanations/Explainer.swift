@@ -3,17 +3,17 @@ import DistCheckKernel
 import DistCheckRuntime
 
 /// Explains why an action is not enabled, or a property is false, in terms of the conditions in the source.
-public final class Explainer {
+package final class Explainer {
   /// A condition that was false.
-  public struct Reason {
-    public var line: Int
-    public var column: Int
+  package struct Reason {
+    package var line: Int
+    package var column: Int
     /// The condition as it is written in the specification.
-    public var condition: String
+    package var condition: String
     /// The parts of the state that the condition read, such as `phase[0]: working`.
-    public var values: [String]
+    package var values: [String]
 
-    public init(line: Int, column: Int, condition: String = "", values: [String] = []) {
+    package init(line: Int, column: Int, condition: String = "", values: [String] = []) {
       self.line = line
       self.column = column
       self.condition = condition
@@ -22,24 +22,24 @@ public final class Explainer {
   }
 
   /// Counts how often one condition of a guard disabled its action.
-  public struct Tally {
-    public var reason: Reason
+  package struct Tally {
+    package var reason: Reason
     /// The action instance from which the example values were taken.
-    public var example: String
+    package var example: String
     /// How often the condition was evaluated.
-    public var evaluated = 0
+    package var evaluated = 0
     /// How often the condition was false.
-    public var failed = 0
+    package var failed = 0
   }
 
-  public struct Summary {
-    public var states = 0
-    public var instances = 0
-    public var enabled = 0
+  package struct Summary {
+    package var states = 0
+    package var instances = 0
+    package var enabled = 0
     /// For an action that is never enabled, a minimal set of conditions that are never true together.
-    public var conflict: [String] = []
+    package var conflict: [String] = []
     /// The conditions, in source order.
-    public var conditions: [Tally] = []
+    package var conditions: [Tally] = []
   }
 
   let system: TransitionSystem
@@ -56,7 +56,7 @@ public final class Explainer {
   /// Creates an explainer for a compiled specification.
   ///
   /// - Parameter specification: The specification's file.
-  public init?(_ system: TransitionSystem, _ program: ProgramCode, specification: String) {
+  package init?(_ system: TransitionSystem, _ program: ProgramCode, specification: String) {
     guard let text = WholeFile.read(specification) else { return nil }
     self.system = system
     self.program = program
@@ -70,7 +70,7 @@ public final class Explainer {
   // MARK: One state
 
   /// Why an instance of an action is not enabled, or nil if it is enabled or fails.
-  public func reason(_ action: ActionTable, _ ordinal: Int, isDisabledIn words: [UInt64]) throws(ExplanationError)
+  package func reason(_ action: ActionTable, _ ordinal: Int, isDisabledIn words: [UInt64]) throws(ExplanationError)
     -> Reason?
   {
     if try isEnabled(action, ordinal, in: words) { return nil }
@@ -83,7 +83,7 @@ public final class Explainer {
   }
 
   /// Why a predicate is false, or nil if it is true.
-  public func reason(
+  package func reason(
     _ predicate: @escaping (UnsafeRawPointer) -> Bool, isFalseIn words: [UInt64]
   ) throws(ExplanationError) -> Reason? {
     try holds(predicate, in: words) ? nil : lastCondition.map { reason(of: $0, arguments: []) }
@@ -174,7 +174,7 @@ public final class Explainer {
   }
 
   /// The name of an instance as traces write it, such as `Enter(0)`.
-  public func name(of action: ActionTable, _ ordinal: Int, in words: [UInt64]) -> String {
+  package func name(of action: ActionTable, _ ordinal: Int, in words: [UInt64]) -> String {
     let arguments = arguments(of: action, ordinal, words)
     return arguments.isEmpty ? action.name : "\(action.name)(\(arguments.joined(separator: ", ")))"
   }
@@ -182,7 +182,7 @@ public final class Explainer {
   // MARK: Many states
 
   /// The first states that a search reaches.
-  public func reachedStates(atMost limit: Int, isStopped: () -> Bool) -> [[UInt64]] {
+  package func reachedStates(atMost limit: Int, isStopped: () -> Bool) -> [[UInt64]] {
     NativeCode(system).reachedStates(atMost: limit, isStopped: isStopped)
   }
 
@@ -222,7 +222,7 @@ public final class Explainer {
   }
 
   /// Counts how often each condition in an action's guard disables the action.
-  public func summary(
+  package func summary(
     of action: ActionTable, in states: [[UInt64]], isStopped: () -> Bool
   ) throws(ExplanationError) -> Summary {
     var summary = Summary()
@@ -354,7 +354,7 @@ public final class Explainer {
   }
 }
 
-public struct ExplanationError: Error {
-  public var reason: String
-  public init(reason: String) { self.reason = reason }
+package struct ExplanationError: Error {
+  package var reason: String
+  package init(reason: String) { self.reason = reason }
 }

@@ -2,16 +2,16 @@ import DistCheckFormulas
 import DistCheckKernel
 
 /// Proves invariants of a specification for any number of steps.
-public struct Prover {
-  public struct Options {
+package struct Prover {
+  package struct Options {
     /// The time limit for one SMT query.
-    public var milliseconds = 10_000
+    package var milliseconds = 10_000
     /// The number of consecutive states in which the invariants are assumed (the k of k-induction). See ``Unrolling``.
-    public var bound = 1
+    package var bound = 1
     /// Whether to look for invariants that are missing.
-    public var looksForInvariants = true
+    package var looksForInvariants = true
     /// Whether to keep a transcript of the SMT queries, so that another solver can check them.
-    public var keepsQuestions = false
+    package var keepsQuestions = false
     /// How long to look for invariants.
     package var patience = Duration.seconds(60)
     /// Invariants that were found for a model of another size, in the form of ``Result/found``.
@@ -29,11 +29,11 @@ public struct Prover {
     /// an action, or if the proof has been stopped.
     package var onGaps: ([TranslatedSystem.Gap], _ isFatal: Bool) -> Void = { _, _ in }
 
-    public init() {}
+    package init() {}
   }
 
   /// The result for one property.
-  public enum Outcome {
+  package enum Outcome {
     case proved
     /// The property is not inductive: an action leads from a state in which all the claims hold to a state in which
     /// this property is false.
@@ -58,16 +58,16 @@ public struct Prover {
     package var overflowsGhost: Bool = false
   }
 
-  public struct Result {
-    public var properties: [(name: String, isStrengthening: Bool, outcome: Outcome)] = []
+  package struct Result {
+    package var properties: [(name: String, isStrengthening: Bool, outcome: Outcome)] = []
     /// A finding for each element of `properties`.
     package var findings: [Finding] = []
     /// Further assumptions and bounds that the verdicts depend on, as sentences for the report.
     package var notes: [String] = []
     /// Invariants that the proof needs and the specification lacks, as Swift source.
-    public var found: [String] = []
+    package var found: [String] = []
     /// The evaluation errors that the proved invariants do not exclude.
-    public var failures: [(action: String, message: String, line: Int?)] = []
+    package var failures: [(action: String, message: String, line: Int?)] = []
     /// The first evaluation error that a run has reached, with the trace of that run.
     package var reachedError: (message: String, trace: Trace?)?
     /// The `notes` that name an evaluation error.
@@ -76,17 +76,17 @@ public struct Prover {
     package var capacityFailures: [Int] = []
     package var capacityNotes: [String] = []
     /// The actions that are disabled in every state that satisfies the proved invariants.
-    public var idleActions: [String] = []
+    package var idleActions: [String] = []
     /// The number of action instances.
-    public var steps = 0
-    public var questions = 0
+    package var steps = 0
+    package var questions = 0
     /// The SMT queries in SMT-LIB, if `keepsQuestions` was set.
-    public var transcript: String?
+    package var transcript: String?
     /// Whether the proof was stopped before it finished.
-    public var isStopped = false
+    package var isStopped = false
   }
 
-  public enum Stop: Error {
+  package enum Stop: Error {
     case noSolver
     case nothingToProve
     /// An action cannot be translated into formulas, so no property can be proved.
@@ -106,7 +106,7 @@ public struct Prover {
   }
 
   /// Whether an action is enabled in any state, reachable or not. Nil if that is unknown.
-  public static func canHappen(
+  package static func canHappen(
     _ action: ActionTable, of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) -> Bool? {
     let formulas = SystemFormulas(system, program, isStopped: isStopped)

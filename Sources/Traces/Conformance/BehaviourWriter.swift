@@ -4,13 +4,13 @@ import DistCheckStateSpace
 
 /// Writes behaviours of a specification step by step: either random ones, or a set that takes every transition of a
 /// small model.
-public final class BehaviourWriter {
-  public struct Step {
+package final class BehaviourWriter {
+  package struct Step {
     /// The name of the action, or nil for the initial state.
-    public var action: String?
-    public var arguments: [Value]
+    package var action: String?
+    package var arguments: [Value]
     /// The parts of the state that the step changes, with their new values. For the initial state, these are all parts.
-    public var changes: [(path: String, text: String)]
+    package var changes: [(path: String, text: String)]
   }
 
   private let system: TransitionSystem
@@ -21,7 +21,7 @@ public final class BehaviourWriter {
   /// Creates a writer for the behaviours of a system.
   ///
   /// - Parameter seed: The random seed. The same seed gives the same behaviours.
-  public init(_ system: TransitionSystem, seed: Int) {
+  package init(_ system: TransitionSystem, seed: Int) {
     self.system = system
     random = RandomSource(seed: seed, walk: 0)
   }
@@ -64,7 +64,7 @@ public final class BehaviourWriter {
 
   /// Returns a random behaviour of `length` steps, or fewer if it reaches a dead end. It stays within the state
   /// constraint.
-  public func walk(length: Int) throws(EvaluationError) -> [Step] {
+  package func walk(length: Int) throws(EvaluationError) -> [Step] {
     let walk = PlainWalk(system, random: random)
     defer { random = walk.random }
     var steps = [beginning(walk.state)]
@@ -77,13 +77,13 @@ public final class BehaviourWriter {
   }
 
   /// Returns a random number in `0..<count`.
-  public func below(_ count: Int) -> Int { random.below(count) }
+  package func below(_ count: Int) -> Int { random.below(count) }
 
   // MARK: Tours
 
   /// Returns behaviours that together take every reachable transition at least once, or nil if the model has more
   /// states than `limit`.
-  public func tour(limit: Int) throws(EvaluationError) -> [[Step]]? {
+  package func tour(limit: Int) throws(EvaluationError) -> [[Step]]? {
     let graph: StateGraph
     do throws(StateGraph.Obstacle) { graph = try StateGraph(system, limit: limit) } catch {
       if case .fault(let fault) = error { throw fault }

@@ -9,8 +9,8 @@ import DistCheckKernel
 ///
 /// Time and memory are proportional to the pairs tried, which are at most the number of lines times the states that
 /// match each line.
-public final class DepthFirstVerification {
-  public enum Outcome: Equatable {
+package final class DepthFirstVerification {
+  package enum Outcome: Equatable {
     case accepted
     /// No behaviour matches the whole log. `furthest` has the positions at which the search got stuck.
     case rejected
@@ -49,12 +49,12 @@ public final class DepthFirstVerification {
   private var steps: [Path.Choice] = []
   private var tasks: [Task] = []
   /// The number of distinct (log position, state) pairs that the search has reached.
-  public private(set) var pairCount = 0
+  package private(set) var pairCount = 0
   private var isUnsettled = false
   /// The furthest positions that the search has reached.
-  public private(set) var furthest: [Int] = [0]
+  package private(set) var furthest: [Int] = [0]
   /// The greatest number of events that any behaviour has matched so far.
-  public private(set) var followedCount = 0
+  package private(set) var followedCount = 0
   private var end: (position: Int, index: Int)?
 
   /// The maximum number of states to expand.
@@ -66,7 +66,7 @@ public final class DepthFirstVerification {
   ///   - tracker: A tracker that holds the states in which the log begins.
   ///   - budget: The maximum number of states to expand.
   ///   - isReversed: Whether action instances are tried in reverse order.
-  public init(
+  package init(
     _ tracker: LogTracker, _ observations: [Observation], order: any EventOrder, budget: Int = .max,
     isReversed: Bool = false
   ) {
@@ -94,7 +94,7 @@ public final class DepthFirstVerification {
     for index in (0..<set.count).reversed() { tasks.append(Task(position: 0, index: index, limit: 16)) }
   }
 
-  public func run() -> Outcome {
+  package func run() -> Outcome {
     defer { tracker.matcher.sequence = .ordinals }
     var round = 0
     while let task = tasks.popLast() {
@@ -172,10 +172,12 @@ public final class DepthFirstVerification {
   func states(at position: Int) -> StateSet { reached[position] ?? tracker.emptySet() }
 
   /// Events that can come next at a position.
-  public func next(at position: Int) -> [Int] { order.next(at: position).map(\.event) }
+  package func next(at position: Int) -> [Int] { order.next(at: position).map(\.event) }
 
   /// The events that lead to a state at a position, in the order in which they were followed.
-  public func events(to position: Int, _ index: Int = 0) -> [Int] { origins(to: position, index).map { Int($0.event) } }
+  package func events(to position: Int, _ index: Int = 0) -> [Int] {
+    origins(to: position, index).map { Int($0.event) }
+  }
 
   private func origins(to position: Int, _ index: Int) -> [Origin] {
     var found: [Origin] = []
@@ -202,7 +204,7 @@ public final class DepthFirstVerification {
   }
 
   /// Counts the coverage of the behaviour that matches the whole log.
-  public func noteCoverage(from beginning: (Int) -> [UInt64]?) {
+  package func noteCoverage(from beginning: (Int) -> [UInt64]?) {
     guard let end, let (start, lines) = behaviour(to: end.position, end.index), var state = beginning(start)
     else { return }
     let scan = SuccessorScan(tracker.system)
@@ -218,7 +220,7 @@ public final class DepthFirstVerification {
   }
 
   /// Counts the coverage of the behaviour that matches the whole log. It begins in one of the tracker's states.
-  public func noteCoverage() {
+  package func noteCoverage() {
     guard tracker.options.countsCoverage else { return }
     noteCoverage { $0 < tracker.current.count ? tracker.current.state($0) : nil }
   }

@@ -1,7 +1,7 @@
 /// The possible orders of a log's events, represented as a graph whose nodes are positions and whose edges are events.
 ///
 /// A position is a number; position 0 is the beginning.
-public protocol EventOrder: AnyObject {
+package protocol EventOrder: AnyObject {
   /// The events that can come next, each with the position after it (`place`), in the order in which to try them.
   func next(at position: Int) -> [(event: Int, place: Int)]
   /// The number of events that precede a position.
@@ -9,15 +9,15 @@ public protocol EventOrder: AnyObject {
 }
 
 /// The events in exactly the order of the log.
-public final class TotalOrder: EventOrder {
+package final class TotalOrder: EventOrder {
   private let count: Int
 
-  public init(count: Int) { self.count = count }
+  package init(count: Int) { self.count = count }
 
-  public func next(at position: Int) -> [(event: Int, place: Int)] {
+  package func next(at position: Int) -> [(event: Int, place: Int)] {
     position < count ? [(position, position + 1)] : []
   }
-  public func count(before position: Int) -> Int { position }
+  package func count(before position: Int) -> Int { position }
 }
 
 /// The events of several processes. The events of one process keep their order, and each event comes after the events
@@ -25,15 +25,15 @@ public final class TotalOrder: EventOrder {
 ///
 /// Cuts are created on demand, and each is created once, whatever the order of its events. So a search explores cuts
 /// rather than interleavings, of which there can be many more.
-public final class PartialOrder: EventOrder {
-  public struct Event {
-    public var process: Int
+package final class PartialOrder: EventOrder {
+  package struct Event {
+    package var process: Int
     /// For each process, how many of its events come before this one.
-    public var after: [Int32]
+    package var after: [Int32]
     /// The event's search priority. Events with lower values are tried first.
-    public var rank: Double
+    package var rank: Double
 
-    public init(process: Int, after: [Int32], rank: Double) {
+    package init(process: Int, after: [Int32], rank: Double) {
       self.process = process
       self.after = after
       self.rank = rank
@@ -46,7 +46,7 @@ public final class PartialOrder: EventOrder {
   private var cuts: [[Int32]]
   private var numbers: [[Int32]: Int]
 
-  public init(processCount: Int, events: [Event]) {
+  package init(processCount: Int, events: [Event]) {
     self.events = events
     var own = [[Int]](repeating: [], count: processCount)
     for (index, event) in events.enumerated() { own[event.process].append(index) }
@@ -56,7 +56,7 @@ public final class PartialOrder: EventOrder {
     numbers = [beginning: 0]
   }
 
-  public func next(at position: Int) -> [(event: Int, place: Int)] {
+  package func next(at position: Int) -> [(event: Int, place: Int)] {
     let cut = cuts[position]
     var found: [(event: Int, place: Int)] = []
     for process in own.indices where Int(cut[process]) < own[process].count {
@@ -76,5 +76,5 @@ public final class PartialOrder: EventOrder {
     return cuts.count - 1
   }
 
-  public func count(before position: Int) -> Int { cuts[position].reduce(0) { $0 + Int($1) } }
+  package func count(before position: Int) -> Int { cuts[position].reduce(0) { $0 + Int($1) } }
 }

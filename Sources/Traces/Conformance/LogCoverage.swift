@@ -4,35 +4,35 @@ import DistCheckKernel
 /// false, the conditions of `sometimes` properties, and the triggers of temporal properties.
 ///
 /// This is a class, so that no mutating access is in progress when an evaluation error jumps out of the specification.
-public final class LogCoverage {
-  public struct Action {
-    public var name: String
-    public var isOptional: Bool
+package final class LogCoverage {
+  package struct Action {
+    package var name: String
+    package var isOptional: Bool
     /// The number of lines at which this action may have been taken, either as the logged step or as a hidden step.
-    public var taken = 0
+    package var taken = 0
     /// The number of states in which an instance was enabled. `disabled` counts the states in which none was.
-    public var enabled = 0
-    public var disabled = 0
+    package var enabled = 0
+    package var disabled = 0
     package var isImplicit = false
   }
 
   /// A condition that a property depends on, and that a log may never reach.
-  public struct Goal {
-    public enum Kind: String {
+  package struct Goal {
+    package enum Kind: String {
       /// The condition of a `sometimes` property.
       case sometimes
       /// The trigger of a temporal property: the left side of a `leadsTo`.
       case trigger
     }
-    public var property: String
-    public var kind: Kind
+    package var property: String
+    package var kind: Kind
     /// The number of states in which the condition was true.
-    public var states = 0
+    package var states = 0
     fileprivate var holds: (UnsafeRawPointer) -> Bool
   }
 
-  public private(set) var actions: [Action]
-  public private(set) var goals: [Goal]
+  package private(set) var actions: [Action]
+  package private(set) var goals: [Goal]
   /// For each action, the last line at which it was counted as taken.
   private var lastLines: [Int]
   private let expansions: [ActionTable.Expand]

@@ -48,7 +48,7 @@ extension LogTracker {
 
   /// Moves the tracker to the states that a depth-first search reached at a position, for
   /// ``explain(_:)`` and ``hints(_:before:following:)``.
-  public func adopt(_ search: DepthFirstVerification, at position: Int, lineCount: Int) {
+  package func adopt(_ search: DepthFirstVerification, at position: Int, lineCount: Int) {
     let firstLine = lineCount - search.followedCount + 1
     for (number, event) in search.events(to: position).enumerated() {
       noteActor(search.observations[event], line: firstLine + number)

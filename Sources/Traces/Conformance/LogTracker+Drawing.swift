@@ -8,7 +8,7 @@ extension LogTracker {
   /// the line may correspond to, each with the numbers of the steps that it can follow.
   ///
   /// - Parameter lineNumber: Converts the number of a followed line to its line number in the file.
-  public func drawing(_ lineNumber: (Int) -> Int) -> [String] {
+  package func drawing(_ lineNumber: (Int) -> Int) -> [String] {
     drawing { (step: BehaviourHistory.Node) in "line \(lineNumber(Int(step.line)))" }
   }
 

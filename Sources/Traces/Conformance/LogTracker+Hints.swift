@@ -9,7 +9,7 @@ extension LogTracker {
   ///   - following: The lines after it.
   /// - Returns: The changes after which all given lines can be followed. Removing the rejected line is suggested only
   ///   if at least one line follows it.
-  public func hints(_ observation: Observation, before: Observation?, following: [Observation]) -> [Hint] {
+  package func hints(_ observation: Observation, before: Observation?, following: [Observation]) -> [Hint] {
     refreshShown()
     var hints: [Hint] = []
     let rest = following.count

@@ -84,7 +84,7 @@ extension LogTracker {
   ///
   /// - Parameter isWhole: Whether to include all steps, which takes time and memory for each state. Otherwise, or above
   ///   100,000 steps or 32 MB of states, the trace has only the last step and the replay token.
-  public func trace(of index: Int, isWhole: Bool = true) -> Trace? {
+  package func trace(of index: Int, isWhole: Bool = true) -> Trace? {
     refreshShown()
     let steps = steps(to: index)
     guard let first = steps.first, first.action < 0 else { return nil }

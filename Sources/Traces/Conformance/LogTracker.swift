@@ -14,25 +14,25 @@ import DistCheckRuntime
 ///
 /// Memory is proportional to the set; see `BehaviourHistory` for how much of the past is kept. The time for a line is
 /// proportional to the number of states times the action instances that the line may correspond to.
-public final class LogTracker {
-  public struct Options {
+package final class LogTracker {
+  package struct Options {
     /// The maximum number of states to keep at a time.
-    public var maxStates = 1_000_000
+    package var maxStates = 1_000_000
     /// The maximum size of the set of states, in bytes.
-    public var memory = 2 << 30
-    public var hidden = HiddenSteps()
+    package var memory = 2 << 30
+    package var hidden = HiddenSteps()
     /// Whether to count which parts of the specification the log exercises.
-    public var countsCoverage = false
-    public var historyLimit = 1 << 20
+    package var countsCoverage = false
+    package var historyLimit = 1 << 20
     /// Whether to keep every path to a state, for ``drawing(_:)``, rather than only the first.
-    public var keepsAllWays = false
+    package var keepsAllWays = false
     /// Polled periodically. Returning true abandons the current line.
-    public var isStopped: () -> Bool = { false }
+    package var isStopped: () -> Bool = { false }
 
-    public init() {}
+    package init() {}
   }
 
-  public enum Outcome: Equatable {
+  package enum Outcome: Equatable {
     /// The line matches. The payload is the number of states that the specification can now be in.
     case fits(Int)
     case rejected
@@ -47,9 +47,9 @@ public final class LogTracker {
 
   let system: TransitionSystem
   /// The system as reports show it, with the log's names for identities.
-  public private(set) var shown: TransitionSystem
+  package private(set) var shown: TransitionSystem
   /// Recomputes `shown` with the names that the log has used so far. The tracker calls this before it builds a report.
-  public var naming: (() -> TransitionSystem)?
+  package var naming: (() -> TransitionSystem)?
   /// Turns the bytes that identify an argument into its value, with the log's names for identities.
   package var describeArgument: (([UInt8], Any.Type) -> Value?)?
   /// Whether the log's mapping can declare `openParameters`, so that a rejection may suggest it.
@@ -91,16 +91,16 @@ public final class LogTracker {
   @exclusivity(unchecked) private var changed: [Int] = []
 
   /// The maximum number of action instances to try for one log line. Exceeding it gives the outcome `tooMany`.
-  @exclusivity(unchecked) public var lineWorkLimit = Int.max
+  @exclusivity(unchecked) package var lineWorkLimit = Int.max
 
   /// The number of log lines matched so far.
-  @exclusivity(unchecked) public private(set) var lineCount = 0
+  @exclusivity(unchecked) package private(set) var lineCount = 0
   /// The largest number of states after any line.
-  @exclusivity(unchecked) public private(set) var mostStates = 0
+  @exclusivity(unchecked) package private(set) var mostStates = 0
   /// The first property that any matching behaviour violated, and the log line. Other matching behaviours may satisfy
   /// the property.
-  public private(set) var firstBroken: (property: Int, line: Int)?
-  public let coverage: LogCoverage
+  package private(set) var firstBroken: (property: Int, line: Int)?
+  package let coverage: LogCoverage
   /// Frees the pooled values of the states that no longer fit. It is nil unless the tracker has the pool to itself.
   @exclusivity(unchecked) package var sweeper: PoolSweeper?
   /// The lines that the caller has read, and may still pass to the tracker.
@@ -118,7 +118,7 @@ public final class LogTracker {
     var part: SpecificationPart?
   }
 
-  public init(_ system: TransitionSystem, options: Options = Options()) {
+  package init(_ system: TransitionSystem, options: Options = Options()) {
     self.system = system
     shown = system
     self.options = options
@@ -150,7 +150,7 @@ public final class LogTracker {
   }
 
   /// Returns an independent tracker in the same states.
-  public func copy() -> LogTracker {
+  package func copy() -> LogTracker {
     let other = LogTracker(system, options: options)
     other.naming = naming
     other.adopt(current)
@@ -158,14 +158,14 @@ public final class LogTracker {
   }
 
   /// One of the current states, or nil if there is none.
-  public var firstState: Value? {
+  package var firstState: Value? {
     refreshShown()
     return current.count > 0 ? shown.layout.value(at: current[0]) : nil
   }
 
   /// Returns the distinct steps that are enabled in any of the first `states` states, up to a limit. An action that
   /// fails contributes no steps.
-  public func enabledSteps(limit: Int, ofFirst states: Int = .max) -> [(action: String, arguments: [Value])] {
+  package func enabledSteps(limit: Int, ofFirst states: Int = .max) -> [(action: String, arguments: [Value])] {
     enabledSteps(limit: limit, ofFirst: states, abridgesWideActions: false)
   }
 
@@ -204,7 +204,7 @@ public final class LogTracker {
   ///
   /// This is sound if no remaining line distinguishes the unnamed identities, since a line then matches either all of
   /// the merged states or none of them. The specification declares which kinds are interchangeable.
-  public func mergeStates(upTo kinds: [(kind: Layout.IdentityKind, named: UInt64)]) {
+  package func mergeStates(upTo kinds: [(kind: Layout.IdentityKind, named: UInt64)]) {
     merging = StateMerging(system.layout, kinds) ?? merging
   }
 
@@ -221,12 +221,12 @@ public final class LogTracker {
   }
 
   /// The number of current states.
-  public var stateCount: Int { current.count }
+  package var stateCount: Int { current.count }
 
   func refreshShown() { if let naming { shown = naming() } }
 
   /// Whether the caller has asked the tracker to stop.
-  public var isStopped: Bool { options.isStopped() }
+  package var isStopped: Bool { options.isStopped() }
 
   /// A cheap `isStopped` for inner loops, which polls only on every 256th call.
   var isStoppedSeldom: Bool {
@@ -235,14 +235,14 @@ public final class LogTracker {
   }
 
   /// The approximate number of action instances tried so far.
-  public var work: Int { matcher.work }
+  package var work: Int { matcher.work }
 
   // MARK: Beginning
 
   /// Starts tracking from the specification's initial states.
   ///
   /// - Throws: `EvaluationError` if a property cannot be evaluated in an initial state.
-  public func begin() throws(EvaluationError) -> Outcome { try begin(in: system.initialStates.indices) }
+  package func begin() throws(EvaluationError) -> Outcome { try begin(in: system.initialStates.indices) }
 
   /// Restarts the tracker from the initial states with the given indices.
   package func begin(in numbers: Range<Int>) throws(EvaluationError) -> Outcome {
@@ -264,7 +264,7 @@ public final class LogTracker {
 
   /// Advances the tracker by one log line. If the line does not match, the states stay unchanged, so that
   /// ``explain(_:)`` can use them.
-  public func advance(_ observation: Observation) -> Outcome {
+  package func advance(_ observation: Observation) -> Outcome {
     if history.isFull { collectHistory(keeping: [previous, current]) }
     if sweeper?.isDue == true { sweep(keeping: [], [observation]) }
     lineCount += 1
@@ -283,7 +283,7 @@ public final class LogTracker {
   }
 
   /// Explains why the line that ``advance(_:)`` has just rejected cannot be followed.
-  public func explain(_ observation: Observation) -> Rejection {
+  package func explain(_ observation: Observation) -> Rejection {
     refreshShown()
     let analysis = RejectionAnalysis(self, observation)
     defer { disabledInstances = analysis.disabledInstances }
@@ -292,7 +292,7 @@ public final class LogTracker {
 
   /// Records the coverage goals that hold at the end of the log. Each line records coverage only for the states before
   /// it.
-  public func noteLastStates() {
+  package func noteLastStates() {
     guard options.countsCoverage else { return }
     for index in 0..<current.count {
       ignoringTraps { [coverage, current] in coverage.noteGoals(in: current[index]) }

@@ -2,19 +2,21 @@ import DistCheckKernel
 
 /// The type-erased meaning of one log line: the steps that it may correspond to, and the state values that it reports.
 /// Everything else is unconstrained.
-public struct Observation {
+@usableFromInline
+package struct Observation {
   /// The sequences of steps that the line may correspond to. An empty sequence means no step at all. If there are no
   /// alternatives, the line stands for one step of any action.
-  public var alternatives: [[StepPattern]] = []
+  @usableFromInline package var alternatives: [[StepPattern]] = []
   /// The logged fields of the states before the first step and after the last one.
-  public var fields: [StateField] = []
+  @usableFromInline package var fields: [StateField] = []
   /// The logged fields of parameters. Each applies to every step that has a parameter of its type.
-  public var parameters: [ParameterField] = []
+  @usableFromInline package var parameters: [ParameterField] = []
   /// The node that takes the step, in the form of an argument. If the line is rejected, the report shows steps of the
   /// same node.
-  public var actor: (() -> Value)?
+  @usableFromInline package var actor: (() -> Value)?
 
-  public init() {}
+  @usableFromInline
+  package init() {}
 
   /// Whether the observation constrains the steps or the state, and so can be checked against the specification.
   @inlinable package var saysSomething: Bool { alternatives.count != 1 || !alternatives[0].isEmpty || !fields.isEmpty }
@@ -43,7 +45,8 @@ public struct Observation {
     }
   }
 
-  public mutating func removeAll() {
+  @usableFromInline
+  package mutating func removeAll() {
     alternatives = []
     fields.empty()
     parameters.empty()
@@ -59,17 +62,19 @@ extension Array {
 }
 
 /// A pattern that matches steps by their action and by any arguments that are known.
-public struct StepPattern {
+@usableFromInline
+package struct StepPattern {
   /// The index of the action in the specification, or nil for any action.
-  public var action: Int?
+  @usableFromInline package var action: Int?
   /// The leading arguments of the action. Any further arguments can have any value.
-  public var arguments: [Argument]
+  @usableFromInline package var arguments: [Argument]
   /// An optional extra test that a matching step must pass. It receives the state before the step.
   package var admits: ((UnsafePointer<UInt64>, Path.Choice) -> Bool)?
   /// Whether the pattern only serves a hint, so that it need not match the steps of actions with very many instances.
   var isGuess: Bool = false
 
-  public enum Argument: Hashable {
+  @usableFromInline
+  package enum Argument: Hashable {
     case unknown
     /// A value of a finite type, identified by its index among the values of that type.
     case ordinal(Int)
@@ -86,7 +91,8 @@ public struct StepPattern {
     }
   }
 
-  public init(action: Int?, arguments: [Argument] = []) {
+  @usableFromInline
+  package init(action: Int?, arguments: [Argument] = []) {
     self.action = action
     self.arguments = arguments
   }
@@ -95,16 +101,18 @@ public struct StepPattern {
 }
 
 /// A value that a line reports about the states before and after its steps.
-public struct StateField {
+@usableFromInline
+package struct StateField {
   /// The name that the mapping gives the field, such as `term of node 3`.
-  public var name: String
+  @usableFromInline package var name: String
   /// Whether the field describes the state before the step.
-  public var isBefore: Bool
+  @usableFromInline package var isBefore: Bool
   private let answer: (Question) -> Answer
 
   /// A query about a logged field. A single closure handles all queries, to avoid allocating several closures for every
   /// log line.
-  public enum Question {
+  @usableFromInline
+  package enum Question {
     case agreement(before: UnsafeRawPointer, after: UnsafeRawPointer)
     /// Asks for the field's value in the log.
     case logged
@@ -112,12 +120,14 @@ public struct StateField {
     case specified(before: UnsafeRawPointer, after: UnsafeRawPointer)
   }
 
-  public enum Answer {
+  @usableFromInline
+  package enum Answer {
     case agrees(Bool)
     case text(String)
   }
 
-  public init(name: String, isBefore: Bool, _ answer: @escaping (Question) -> Answer) {
+  @usableFromInline
+  package init(name: String, isBefore: Bool, _ answer: @escaping (Question) -> Answer) {
     self.name = name
     self.isBefore = isBefore
     self.answer = answer
@@ -137,18 +147,20 @@ public struct StateField {
 }
 
 /// A value that a line reports about a parameter, such as a field of the received message.
-public struct ParameterField {
-  public var name: String
+@usableFromInline
+package struct ParameterField {
+  @usableFromInline package var name: String
   /// The type of the parameters to which the field applies.
-  public var type: Any.Type
+  @usableFromInline package var type: Any.Type
   /// If it is set, the field applies only to the parameter with this index.
   package var position: Int?
   /// Whether a parameter agrees with the log. The parameter is given as the bytes that `InstanceIdentity` writes.
-  public var agrees: (_ bytes: UnsafeRawPointer) -> Bool
-  public var logged: () -> String
-  public var specified: (_ bytes: UnsafeRawPointer) -> String
+  @usableFromInline package var agrees: (_ bytes: UnsafeRawPointer) -> Bool
+  @usableFromInline package var logged: () -> String
+  @usableFromInline package var specified: (_ bytes: UnsafeRawPointer) -> String
 
-  public init(
+  @usableFromInline
+  package init(
     name: String, type: Any.Type, agrees: @escaping (UnsafeRawPointer) -> Bool, logged: @escaping () -> String,
     specified: @escaping (UnsafeRawPointer) -> String
   ) {
@@ -163,13 +175,13 @@ public struct ParameterField {
 }
 
 /// Steps that leave no line in the log.
-public struct HiddenSteps {
+package struct HiddenSteps {
   /// The indices of the actions that can happen without being logged.
-  public var actions: [Int]
+  package var actions: [Int]
   /// The maximum number of hidden steps between two lines.
-  public var limit: Int
+  package var limit: Int
 
-  public init(actions: [Int] = [], limit: Int = 0) {
+  package init(actions: [Int] = [], limit: Int = 0) {
     self.actions = actions
     self.limit = limit
   }

@@ -1,18 +1,18 @@
 /// One kind of anomaly in a history.
-public struct Anomaly: Sendable {
+package struct Anomaly: Sendable {
   /// The name that the literature and Jepsen use, such as `G-single` or `lost`.
-  public var name: String
+  package var name: String
   /// The number of occurrences. Cycles that share transactions count once.
-  public var count: Int
+  package var count: Int
   /// The affected elements, ids or keys, in the order of the history.
-  public var witnesses: [String] = []
+  package var witnesses: [String] = []
   /// The smallest instance that was found.
-  public var example: Violation
+  package var example: Violation
   /// The weakest models that forbid the anomaly.
-  public var forbiddenBy: [ConsistencyModel]
+  package var forbiddenBy: [ConsistencyModel]
 
   /// Whether a history with this anomaly violates a model.
-  public func violates(_ model: ConsistencyModel, in lattice: Lattice) -> Bool {
+  package func violates(_ model: ConsistencyModel, in lattice: Lattice) -> Bool {
     forbiddenBy.contains { lattice.implies(model, $0) }
   }
 }

@@ -6,40 +6,40 @@ import DistCheckSystem
 /// If the strongest model holds, one check is enough. Otherwise, the next model to check is the one whose verdict,
 /// either way, implies the most other verdicts. The strongest models that hold and the weakest that do not are always
 /// checked directly, so that each boundary has an explanation.
-public struct HistoryCheck {
+package struct HistoryCheck {
   /// Checks one model. The check should poll `isStopped` to find out whether to give up.
-  public typealias Check = (ConsistencyModel, _ isStopped: () -> Bool) -> Verdict
+  package typealias Check = (ConsistencyModel, _ isStopped: () -> Bool) -> Verdict
 
-  public let lattice: Lattice
-  public let hasRealTime: Bool
+  package let lattice: Lattice
+  package let hasRealTime: Bool
   /// The number of bytes that the check of one model may use.
-  public var memory: Int?
+  package var memory: Int?
   private let check: Check
 
-  public init(_ lattice: Lattice, hasRealTime: Bool = true, check: @escaping Check) {
+  package init(_ lattice: Lattice, hasRealTime: Bool = true, check: @escaping Check) {
     self.lattice = lattice
     self.hasRealTime = hasRealTime
     self.check = check
   }
 
   /// Creates a check of all consistency models that apply to the history's data type.
-  public init(_ history: RecordedHistory) {
+  package init(_ history: RecordedHistory) {
     self.init(.models(of: history), hasRealTime: history.hasRealTime, check: HistoryChecker(history).verdict)
   }
 
   /// Returns a check of only the given models.
-  public func only(_ models: [ConsistencyModel]) -> HistoryCheck {
+  package func only(_ models: [ConsistencyModel]) -> HistoryCheck {
     HistoryCheck(lattice.only { models.contains($0.model) }, hasRealTime: hasRealTime, check: check)
   }
 
   /// The verdict on one model, and how it was reached.
-  public struct Finding: Sendable {
-    public var model: ConsistencyModel
-    public var verdict: Verdict
+  package struct Finding: Sendable {
+    package var model: ConsistencyModel
+    package var verdict: Verdict
     /// The model whose verdict implies this one, or nil if this model was checked directly.
-    public var follows: ConsistencyModel?
+    package var follows: ConsistencyModel?
     /// Whether the check gave up for lack of time or memory, or at the caller's request.
-    public var isStopped = false
+    package var isStopped = false
   }
 
   /// The findings for all models, the strongest first.
@@ -48,7 +48,7 @@ public struct HistoryCheck {
   ///   - limit: The time limit. No model but the last gets more than half of the remaining time, so that a hard model
   ///     leaves time for the others.
   ///   - isStopped: Polled periodically to find out whether to give up.
-  public func findings(limit: Duration? = nil, isStopped: () -> Bool = { false }) -> [Finding] {
+  package func findings(limit: Duration? = nil, isStopped: () -> Bool = { false }) -> [Finding] {
     var known = [Finding?](repeating: nil, count: lattice.entries.count)
     let clock = ContinuousClock()
     let end = limit.map { clock.now + $0 }
@@ -118,7 +118,7 @@ extension [HistoryCheck.Finding] {
   var holding: [HistoryCheck.Finding] { filter(\.verdict.isHolding) }
 
   /// The models that hold, excluding any that a stronger satisfied model implies.
-  public func strongest(in lattice: Lattice) -> [HistoryCheck.Finding] {
+  package func strongest(in lattice: Lattice) -> [HistoryCheck.Finding] {
     let holding = holding
     return holding.filter { one in
       !holding.contains { $0.model != one.model && lattice.implies($0.model, one.model) }
@@ -126,7 +126,7 @@ extension [HistoryCheck.Finding] {
   }
 
   /// The weakest models that are violated.
-  public func weakestViolated(in lattice: Lattice) -> [HistoryCheck.Finding] {
+  package func weakestViolated(in lattice: Lattice) -> [HistoryCheck.Finding] {
     let violated = filter { $0.verdict.violation != nil }
     return violated.filter { one in
       !violated.contains { $0.model != one.model && lattice.implies(one.model, $0.model) }
@@ -134,5 +134,5 @@ extension [HistoryCheck.Finding] {
   }
 
   /// The findings whose verdict is inconclusive.
-  public var undecided: [HistoryCheck.Finding] { filter(\.verdict.isOpen) }
+  package var undecided: [HistoryCheck.Finding] { filter(\.verdict.isOpen) }
 }

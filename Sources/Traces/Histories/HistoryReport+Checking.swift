@@ -12,7 +12,7 @@ extension HistoryReport {
   ///   - models: The models to check. If it is empty, all models are checked.
   ///   - limit: The time limit.
   ///   - isStopped: Polled periodically to find out whether to give up.
-  public init(
+  package init(
     checking history: RecordedHistory, file: String, models: [ConsistencyModel] = [], limit: Duration? = nil,
     isStopped: () -> Bool = { false }
   ) {
@@ -24,7 +24,7 @@ extension HistoryReport {
   /// - Parameters:
   ///   - memory: The number of bytes that a search may use.
   ///   - announce: Called with a report of the first violation, if the other models take a long time.
-  public init(
+  package init(
     checking history: RecordedHistory, file: String, models: [ConsistencyModel], limit: Duration?, memory: Int?,
     isStopped: () -> Bool, announce: (HistoryReport) -> Void
   ) {

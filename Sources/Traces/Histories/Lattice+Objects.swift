@@ -1,6 +1,6 @@
 extension Lattice {
   /// Consistency models for single objects, and for stores in which each key is a separate object.
-  public static let objects = Lattice([
+  package static let objects = Lattice([
     Entry(
       "linearizable", "linearizability", "Herlihy, Wing 1990", implies: ["sequential", "regular"], needsRealTime: true,
       "Each operation takes effect at a single instant between its invocation and its response."),

@@ -1,7 +1,7 @@
 extension Lattice {
   /// The isolation levels for transactions. As in Adya 1999, a level constrains the order of one process's transactions
   /// only if its name says so, as `strong-session-serializable` does.
-  public static let transactions = Lattice([
+  package static let transactions = Lattice([
     Entry(
       "strict-serializable", "strict serializability", "Papadimitriou 1979; Herlihy, Wing 1990",
       implies: ["strong-session-serializable", "strong-snapshot-isolation"], needsRealTime: true,

@@ -1,6 +1,6 @@
 extension Lattice {
   /// The consistency models that can be checked completely for the given data type.
-  public static func models(for type: RecordedHistory.ObjectType) -> Lattice {
+  package static func models(for type: RecordedHistory.ObjectType) -> Lattice {
     switch type {
     case .register: .objects
     case .listAppend, .rwRegister: .transactions
@@ -12,7 +12,7 @@ extension Lattice {
   }
 
   /// The consistency models that apply to a history, including workload-specific checks such as `set-full`.
-  public static func models(of history: RecordedHistory) -> Lattice {
+  package static func models(of history: RecordedHistory) -> Lattice {
     models(of: history, withConvergence: history.finalReads > 0)
   }
 
@@ -43,7 +43,7 @@ extension Lattice {
   }
 
   /// Fast workload-specific checks, which even weakly consistent stores should pass.
-  public static let workloads = Lattice([setFull, totalQueue, counterBounds, uniqueIDs, kafka, echo])
+  package static let workloads = Lattice([setFull, totalQueue, counterBounds, uniqueIDs, kafka, echo])
 
   private static let anyObject = objects.only { ["linearizable", "sequential"].contains($0.model.name) }
 

@@ -3,19 +3,19 @@
 /// The names and definitions match those in `Tests/Oracles/consistency.py`, a brute-force checker that tries every
 /// order. Its `--lattice` option prints the same implications. One model implies another only if that follows
 /// transitively from the listed implications.
-public struct Lattice: Sendable {
-  public struct Entry: Sendable {
-    public var model: ConsistencyModel
+package struct Lattice: Sendable {
+  package struct Entry: Sendable {
+    package var model: ConsistencyModel
     /// The model's name in prose, such as "snapshot isolation".
-    public var title: String
+    package var title: String
     /// A one-sentence description of what the model guarantees.
-    public var meaning: String
+    package var meaning: String
     /// The publication that defines the model.
-    public var paper: String
+    package var paper: String
     /// The strongest of the models that this model implies.
-    public var implies: [ConsistencyModel]
+    package var implies: [ConsistencyModel]
     /// Whether the model compares operations of different processes by time.
-    public var needsRealTime: Bool
+    package var needsRealTime: Bool
 
     init(
       _ name: String, _ title: String, _ paper: String, implies: [String], needsRealTime: Bool = false,
@@ -31,7 +31,7 @@ public struct Lattice: Sendable {
   }
 
   /// The models, strongest first. No model implies an earlier one.
-  public let entries: [Entry]
+  package let entries: [Entry]
   private let indexOf: [ConsistencyModel: Int]
   /// For each model, a bit set of the models that it implies, including itself.
   private let weaker: [UInt64]
@@ -47,16 +47,16 @@ public struct Lattice: Sendable {
     self.weaker = weaker
   }
 
-  public subscript(model: ConsistencyModel) -> Entry? { indexOf[model].map { entries[$0] } }
+  package subscript(model: ConsistencyModel) -> Entry? { indexOf[model].map { entries[$0] } }
 
   /// Whether every history that satisfies the first model also satisfies the second. O(1).
-  public func implies(_ strong: ConsistencyModel, _ weak: ConsistencyModel) -> Bool {
+  package func implies(_ strong: ConsistencyModel, _ weak: ConsistencyModel) -> Bool {
     guard let strong = indexOf[strong], let weak = indexOf[weak] else { return false }
     return weaker[strong] >> UInt64(weak) & 1 == 1
   }
 
   /// Returns the sublattice of the models that `isKept` selects.
-  public func only(_ isKept: (Entry) -> Bool) -> Lattice {
+  package func only(_ isKept: (Entry) -> Bool) -> Lattice {
     Lattice(
       entries.filter(isKept).map { entry in
         var entry = entry

@@ -2,7 +2,7 @@ extension ConsistencyModel {
   /// Looks up a consistency model by its distcheck name, its Elle name, or the name of an anomaly that it forbids.
   ///
   /// The lookup ignores case, and the leading colon of a Clojure keyword.
-  public init?(resolving text: String) {
+  package init?(resolving text: String) {
     let name = (text.hasPrefix(":") ? String(text.dropFirst()) : text).lowercased()
     let known =
       (Lattice.objects.entries + Lattice.transactions.entries + Lattice.workloads.entries).map(\.model.name)
@@ -151,7 +151,7 @@ struct DerivedModel {
 
 extension Lattice {
   /// The models that the user has named. Models for which the history cannot be checked are left out.
-  public static func models(of history: RecordedHistory, named models: [ConsistencyModel]) -> Lattice {
+  package static func models(of history: RecordedHistory, named models: [ConsistencyModel]) -> Lattice {
     let isDerivable = history.hasTransactions && history.type != .bank
     let derived = DerivedModel.all.filter { isDerivable && models.contains(ConsistencyModel($0.name)) }
     let all: Lattice = .models(of: history, withConvergence: true)

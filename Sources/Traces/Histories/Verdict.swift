@@ -1,5 +1,5 @@
 /// The result of checking a history against a model.
-public enum Verdict: Sendable {
+package enum Verdict: Sendable {
   case holds
   case violated(Violation)
   /// The check took too long, or the history cannot be checked. The payload is the reason.
@@ -7,37 +7,37 @@ public enum Verdict: Sendable {
 }
 
 /// Why a history does not satisfy a model.
-public struct Violation: Sendable {
+package struct Violation: Sendable {
   /// The counterexample: a small set of conflicting operations or transactions, given as indices in the history.
-  public var core: [Int]
+  package var core: [Int]
   /// The edges of the cycle, if the conflicting operations form one.
-  public var edges: [Edge] = []
+  package var edges: [Edge] = []
   /// The operation whose completion first reveals the violation. The history before that point satisfies the model.
-  public var breaksAt: Int?
+  package var breaksAt: Int?
   /// For a linearizability violation, the longest partial linearizations of the operations in `core`. Each is a valid
   /// sequence of some of those operations that cannot be extended.
-  public var orders: [[Int]] = []
+  package var orders: [[Int]] = []
   /// The anomaly's name in the literature, such as "G-single" or "write skew".
-  public var anomaly: String?
+  package var anomaly: String?
   /// A one-sentence explanation for the user.
-  public var summary: String
+  package var summary: String
   /// The summary without the edges' reasons, if it includes them.
   var headline: String?
 
-  public struct Edge: Sendable {
-    public var from: Int
-    public var to: Int
+  package struct Edge: Sendable {
+    package var from: Int
+    package var to: Int
     /// Why the edge exists, such as "T2 read x = 4, which T1 wrote".
-    public var reason: String
+    package var reason: String
 
-    public init(from: Int, to: Int, reason: String) {
+    package init(from: Int, to: Int, reason: String) {
       self.from = from
       self.to = to
       self.reason = reason
     }
   }
 
-  public init(core: [Int], summary: String) {
+  package init(core: [Int], summary: String) {
     self.core = core
     self.summary = summary
   }

@@ -1,16 +1,16 @@
 /// Tracks which fields the first lines of a log have, and which of them the mapping reads. This reveals misspelt names.
 ///
 /// Fields are identified by their names alone, however deeply they are nested.
-public final class FieldUse {
+package final class FieldUse {
   private var present: [String] = []
   private var known: Set<String> = []
   private var read: Set<String> = []
   private var missed: [String] = []
 
-  public init() {}
+  package init() {}
 
   /// Records the fields of a line that was read.
-  public func note(_ record: LogRecord) {
+  package func note(_ record: LogRecord) {
     for name in record.names where known.insert(name).inserted { present.append(name) }
   }
 
@@ -23,8 +23,8 @@ public final class FieldUse {
   package var found: [String] { present.filter(read.contains) }
 
   /// The fields in the log that the mapping has never read.
-  public var notRead: [String] { present.filter { !read.contains($0) } }
+  package var notRead: [String] { present.filter { !read.contains($0) } }
 
   /// Fields that the mapping looked for, but that no line has.
-  public var notFound: [String] { missed.filter { !known.contains($0) } }
+  package var notFound: [String] { missed.filter { !known.contains($0) } }
 }

@@ -1,5 +1,5 @@
 /// How the lines of a log are parsed.
-public enum LogFormat: Sendable {
+package enum LogFormat: Sendable {
   /// JSON objects, logfmt or CSV. The reader detects which from the lines.
   case json
   /// Text, whose fields are the named groups of a regular expression. Lines that do not match are skipped.
@@ -11,7 +11,7 @@ public enum LogFormat: Sendable {
   case itf
 
   /// The format that the name of a file implies.
-  public init(path: String, pattern: String?) {
+  package init(path: String, pattern: String?) {
     if let pattern {
       self = .pattern(pattern)
     } else {

@@ -88,7 +88,7 @@ public final class LogNames {
 }
 
 /// The name tables of one log, with one table for each type.
-public final class LogNameTables {
+package final class LogNameTables {
   /// The tables, in the order in which their first names appeared. There are few, so they are searched linearly.
   @exclusivity(unchecked) package private(set) var byType: [(type: ObjectIdentifier, name: String, table: LogNames)] =
     []
@@ -96,16 +96,16 @@ public final class LogNameTables {
   /// The names that an earlier pass over the log found, keyed by type name.
   package var reported: [String: [String]] = [:]
 
-  public init() {}
+  package init() {}
 
-  public func table(_ type: ObjectIdentifier, name: String, capacity: Int) -> LogNames {
+  package func table(_ type: ObjectIdentifier, name: String, capacity: Int) -> LogNames {
     if let table = existing(type) { return table }
     byType.append((type, name, LogNames(type: name, capacity: capacity)))
     return byType[byType.count - 1].table
   }
 
   /// The name table of a type, or nil if the log has not named any value of that type yet.
-  public func existing(_ type: ObjectIdentifier) -> LogNames? {
+  package func existing(_ type: ObjectIdentifier) -> LogNames? {
     for index in byType.indices where byType[index].type == type { return byType[index].table }
     return nil
   }
@@ -120,7 +120,7 @@ public final class LogNameTables {
   }
 
   /// All tables, in the order in which their first names appeared.
-  public var all: [(type: String, names: [String])] { byType.map { ($0.name, $0.table.names) } }
+  package var all: [(type: String, names: [String])] { byType.map { ($0.name, $0.table.names) } }
 }
 
 /// A cheap key for comparing JSON tokens, made of a token's length and its last eight bytes.

@@ -2,7 +2,7 @@
 ///
 /// The form of each line is detected separately. A line without fields, such as a stack trace, is *other text*. It is
 /// counted, and some of it is kept for the report.
-public final class LogReader {
+package final class LogReader {
   enum Form: Equatable {
     case json, jsonValue, splitJSON, logfmt, csv, pattern, itf, openTelemetry
     /// JSON after a prefix of the given number of words.
@@ -81,7 +81,7 @@ public final class LogReader {
   package var isStopped: () -> Bool = { false }
 
   /// The number of lines that were skipped, because they were empty or unrelated text.
-  public var passedOver: Int { emptyLines + otherLines }
+  package var passedOver: Int { emptyLines + otherLines }
 
   /// Whether the first record that was read consists of fields, instead of being text that happens to contain some.
   package var beginsWithFields: Bool {
@@ -101,7 +101,7 @@ public final class LogReader {
   ///   - format: How to parse the lines.
   ///   - isStopped: Polled while the reader waits for input.
   /// - Throws: `LogError` if the file cannot be read, or the pattern is invalid.
-  public convenience init(
+  package convenience init(
     path: String, name: String, format: LogFormat, isStopped: @escaping () -> Bool = { false }
   ) throws(LogError) {
     try self.init(path: path, name: name, format: format, spool: nil, isStopped: isStopped)
@@ -153,15 +153,15 @@ public final class LogReader {
   package func close() { lines.input.close() }
 
   /// The file's name, as the user gave it.
-  public let name: String
+  package let name: String
   /// The number of the line that was read last, from 1.
-  public var line: Int { lines.input.line }
+  package var line: Int { lines.input.line }
 
   /// Reads the next line into the record.
   ///
   /// - Returns: False at the end of the log.
   /// - Throws: `LogError` for a line that cannot be parsed.
-  public func next(into record: LogRecord) throws(LogError) -> Bool {
+  package func next(into record: LogRecord) throws(LogError) -> Bool {
     if isPlainJSON {
       guard let bytes = try lines.next() else { return false }
       if bytes.first == UInt8(ascii: "{"), record.parse(bytes, file: name, line: lines.number) == nil { return true }

@@ -21,19 +21,19 @@ enum TextValue {
 ///
 /// The record's properties are read on every access to a value, so Swift's run-time exclusivity checks are turned off
 /// for them.
-public final class LogRecord {
+package final class LogRecord {
   /// The file, as the user named it.
-  @exclusivity(unchecked) public internal(set) var file = ""
+  @exclusivity(unchecked) package internal(set) var file = ""
   /// The line number, counted from 1.
-  @exclusivity(unchecked) public internal(set) var line = 0
+  @exclusivity(unchecked) package internal(set) var line = 0
 
   /// An object that the code which interprets the log can attach to this record.
-  @exclusivity(unchecked) public var context: AnyObject?
+  @exclusivity(unchecked) package var context: AnyObject?
 
   @exclusivity(unchecked) package var log: LogFileContext?
 
   /// If set, records which fields are read.
-  @exclusivity(unchecked) public var use: FieldUse?
+  @exclusivity(unchecked) package var use: FieldUse?
 
   /// Counts the lines that were read, to detect a value that was kept from an earlier line.
   @exclusivity(unchecked) private(set) var generation = 0
@@ -117,12 +117,12 @@ public final class LogRecord {
     return extras!
   }
 
-  public init() {}
+  package init() {}
 
   deinit { memory.deallocate() }
 
   /// Reads a line of JSON.
-  public func read(_ text: some Collection<UInt8>, file: String, line: Int) throws(LogError) {
+  package func read(_ text: some Collection<UInt8>, file: String, line: Int) throws(LogError) {
     guard text.count < Int(Int32.max) else { throw LogError("the line is longer than 2 GB", file: file, line: line) }
     if let failure = Array(text).withUnsafeBytes({ parse($0, file: file, line: line, isTolerant: false) }) {
       throw error(failure)
@@ -184,7 +184,7 @@ public final class LogRecord {
     count += text.count
   }
 
-  public func error(_ reason: String, path: String = "") -> LogError {
+  package func error(_ reason: String, path: String = "") -> LogError {
     let parts = [extras?.path ?? "", path].filter { !$0.isEmpty }
     return LogError(reason, path: parts.joined(separator: "."), file: file, line: line)
   }
@@ -215,11 +215,11 @@ public final class LogRecord {
   }
 
   /// The top-level value of the line.
-  public var root: LogValue { LogValue(record: self, token: 0) }
+  package var root: LogValue { LogValue(record: self, token: 0) }
 
   /// The line as it appears in the log, truncated to `limit` characters. An object that spans several lines becomes one
   /// line.
-  public func text(limit: Int) -> String {
+  package func text(limit: Int) -> String {
     var text = String(decoding: UnsafeRawBufferPointer(rebasing: bytes[..<textLength]), as: UTF8.self)
     if bytes[..<textLength].contains(10) {
       text = text.utf8.split(separator: 10).map(\.trimmed.text).joined(separator: " ")

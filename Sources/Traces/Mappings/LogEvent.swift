@@ -9,7 +9,7 @@ import DistCheckLanguage
 /// event.after("commit", is: 6) { s in s.commit[node] }
 /// ```
 @frozen
-public struct LogEvent<Spec: ValueSpecification> {
+public struct LogEvent<Spec: Specification> {
   public typealias State = Spec.State
 
   @usableFromInline var raw: RawEvent

@@ -29,7 +29,7 @@ package class LogInterpreter {
 
 /// The interpreter for a mapping that a user has written.
 @usableFromInline
-package final class MappedLog<Mapping: ValueLogMapping>: LogInterpreter {
+package final class MappedLog<Mapping: LogMapping>: LogInterpreter {
   @usableFromInline
   typealias Read = (inout Mapping, LogValue, inout LogEvent<Mapping.Spec>) throws -> Void
 

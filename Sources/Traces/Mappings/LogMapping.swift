@@ -22,9 +22,6 @@ import DistCheckLogs
 /// ```
 /// Lines come in the order of the log. The mapping can remember things from line to line in stored properties.
 ///
-/// You can also call this protocol `LogMapping`, in files that the `distcheck` command compiles and in files that
-/// import `DistCheckSwift`.
-///
 /// `verify` skips and counts unrelated text, such as stack traces and startup banners. If a skipped line contains two
 /// of the field names that the mapping reads in the first 1,000 lines, it might be an event in the wrong format, so
 /// `verify` reports the gap `missing-lines`.
@@ -54,8 +51,8 @@ import DistCheckLogs
 /// - With `--optimize never`, a rejection cannot show the values that a guard read.
 /// - In an ITF trace, an absent `String?` reaches the mapping as the string `"nil"`.
 /// - `distcheck log` and `distcheck serve` refer to an identity by its number, and to a message by its contents.
-public protocol ValueLogMapping {
-  associatedtype Spec: ValueSpecification
+public protocol LogMapping {
+  associatedtype Spec: Specification
 
   init()
 
@@ -126,10 +123,7 @@ public protocol ValueLogMapping {
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws
 }
 
-/// A log mapping for a specification whose state consists of bounded types: ``ValueLogMapping`` describes its members.
-public protocol LogMapping: ValueLogMapping where Spec: Specification {}
-
-extension ValueLogMapping {
+extension LogMapping {
   public static func sizes(_ log: LogPreview) throws -> [Int] { [] }
   public static var pattern: String? { nil }
   public static func pattern(for file: String) -> String? { pattern }

@@ -15,11 +15,11 @@ import DistCheckLogs
 /// Memory does not grow with the number of events, except that each distinct string or Swift collection is kept. Use a
 /// monitor from one thread at a time.
 ///
-/// Events are checked in the order in which they are observed, regardless of ``ValueLogMapping/order``.
-/// ``ValueLogMapping/begin(_:)`` is not called, because there is no log to look at beforehand, so declare names with
+/// Events are checked in the order in which they are observed, regardless of ``LogMapping/order``.
+/// ``LogMapping/begin(_:)`` is not called, because there is no log to look at beforehand, so declare names with
 /// ``names(_:are:)``. An open parameter for which an event gives no argument takes only the values that the
 /// specification lists.
-public final class LogMonitor<Mapping: ValueLogMapping> {
+public final class LogMonitor<Mapping: LogMapping> {
   /// The result of the events so far.
   public enum Verdict: Equatable {
     /// The events so far match the specification, which can now be in the given number of states.
@@ -106,7 +106,7 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
   }
 
   /// Checks an event directly, without parsing a log line. The closure describes the event, as
-  /// ``ValueLogMapping/read(_:_:)`` does.
+  /// ``LogMapping/read(_:_:)`` does.
   @discardableResult
   public func observe(_ say: (inout LogEvent<Mapping.Spec>) throws -> Void) throws -> Verdict {
     guard case .fits = verdict else { return verdict }

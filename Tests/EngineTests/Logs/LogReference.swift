@@ -1,5 +1,5 @@
 import DistCheck
-import DistCheckEngine
+import DistCheckConformance
 import TestSupport
 
 /// A naive reference for trace validation, which tries every state and action instance in the tables.

@@ -1,5 +1,7 @@
 import DistCheck
-import DistCheckEngine
+import DistCheckConformance
+import DistCheckKernel
+import DistCheckSearch
 import TestSupport
 import Testing
 

@@ -5,7 +5,7 @@ import DistCheck
 /// Three interchangeable climbers go up, and the state constraint keeps them close together. In addition, one
 /// independent step writes a field that nothing reads, and sends a message that changes nothing. At the top, the only
 /// step changes nothing.
-struct Climbers<Extra: ClimbersExtra>: ValueSpecification {
+struct Climbers<Extra: ClimbersExtra>: Specification {
   typealias State = ClimbersState<Extra>
   typealias Climber = State.Climber
 
@@ -63,7 +63,7 @@ enum ClimbersNote: NetworkMessage { case hello, goodbye }
 
 enum ClimberKind {}
 
-struct ClimbersState<Extra: ClimbersExtra>: ValueVariables {
+struct ClimbersState<Extra: ClimbersExtra>: Variables {
   typealias Climber = ID<ClimberKind, 3>
 
   var scratch: Bounded<0, 2> = 0
@@ -76,7 +76,7 @@ struct ClimbersState<Extra: ClimbersExtra>: ValueVariables {
 }
 
 /// Extra fields and actions, for the search features that depend on the state's type.
-protocol ClimbersExtra: ValueVariables {
+protocol ClimbersExtra: Variables {
   @ActionsBuilder<ClimbersState<Self>> static var actions: Actions<ClimbersState<Self>> { get }
   mutating func noteClimb()
 }

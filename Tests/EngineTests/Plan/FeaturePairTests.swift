@@ -27,8 +27,7 @@ import Testing
 
     /// Whether the plan keeps both features on, but says that the search may have to give a check up.
     var isLimited: Bool {
-      second != .stepCache
-        && SearchRule.all.contains { $0.effect == .limits && $0.causes.contains(first) && $0.features.contains(second) }
+      SearchRule.all.contains { $0.effect == .limits && $0.causes.contains(first) && $0.features.contains(second) }
     }
   }
 

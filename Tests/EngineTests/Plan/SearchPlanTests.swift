@@ -21,6 +21,12 @@ import Testing
     }
   }
 
+  @Test func anOptimizationSupportsOnlyEarlierFeatures() {
+    for optimization in AutomaticOptimization.all {
+      #expect(optimization.supported.allSatisfy { $0.rawValue < optimization.feature.rawValue })
+    }
+  }
+
   @Test func aDefaultGivesWayWithAReason() {
     let plan = plan(preferring: [.tables, .threads], demanding: [.spilling])
     #expect(plan.features == [.threads, .spilling])
@@ -76,28 +82,27 @@ import Testing
     let header = "| feature | is off with | because | if you ask for both |\n|---|---|---|---|\n"
     let start = try #require(text.range(of: header)).upperBound
     let end = text.range(of: "\n\n", range: text.index(before: start)..<text.endIndex)?.lowerBound ?? text.endIndex
-    let table = SearchRule.all.map(row).joined(separator: "\n")
+    let table = SearchRule.forUsers.map(row).joined(separator: "\n")
 
     if Switches.writesReferences {
       try text.replacingCharacters(in: start..<end, with: table).write(to: page, atomically: true, encoding: .utf8)
     } else {
       #expect(text[start..<end] == table, "run this test with DISTCHECK_WRITE_REFERENCE=1")
     }
-    for feature in SearchFeature.allCases { #expect(text.contains("\n| \(feature.title) | "), "\(feature)") }
+
+    let automatic = AutomaticOptimization.all.map(\.feature)
+    for feature in SearchFeature.allCases {
+      #expect(text.contains("\n| \(feature.title) | ") != automatic.contains(feature), "\(feature)")
+    }
+    #expect(SearchFeature.allCases.count - automatic.count <= 24 && SearchRule.forUsers.count <= 35)
   }
 
   private func row(_ rule: SearchRule) -> String {
     let circumstance =
       switch rule.circumstance {
-      case .exactExpectation: "`.expects` with counts or `.fails`"
-      case .reductionRequested: "`--reduce` without merged calls"
-      case .versionComparison: "`distcheck diff`"
       case .expectedError: "`.expects(.fails)`"
       case .possibility: "an `AlwaysPossible` property"
-      case .stateLimit: "`--max-states`"
-      case .unsealableNetworks: "other uses of networks"
-      case .missingLLVMTools: "macOS"
-      case nil: ""
+      default: ""
       }
     let causes =
       rule.causes.map(\.title).joined(separator: ", ") + circumstance
@@ -105,8 +110,7 @@ import Testing
     let effect =
       switch rule.effect {
       case .turnsOff: "turned off"
-      case .refuses: "refused"
-      case .refusesExplicitRequests: "refused; by default, the search chooses"
+      case .refuses, .refusesExplicitRequests: "refused"
       case .limits: "tried"
       }
     let reason = rule.reason.replacing(/--[a-z-]+/) { "`\($0.output)`" }

@@ -279,6 +279,19 @@ import Testing
     #expect(Numbers(try await run("resume saved --json"))?.distinct == Long.states)
   }
 
+  @Test func anEditedSpecificationResumesOnRequest() async throws {
+    try workspace.write("long.swift", Fixture.long.source)
+    try await stop("long.swift \(Long.narrow)")
+
+    try workspace.write("long.swift", Fixture.long.source.replacing("\"right\"", with: "\"correct\""))
+    let other = try await run("resume saved --edited")
+    #expect(other.code == 64 && other.errors.contains("written for a different specification"), "\(other)")
+
+    try workspace.write("long.swift", Fixture.long.source + "// changed\n")
+    let same = try await run("resume saved --edited --json")
+    #expect(Numbers(same)?.distinct == Long.states && same.errors.contains("the verdict assumes that the edit"))
+  }
+
   @Test func otherSpecification() async throws {
     try workspace.write("long.swift", Fixture.long.source)
     try await stop("long.swift \(Long.narrow)")
@@ -286,7 +299,7 @@ import Testing
     try workspace.write("long.swift", Fixture.long.source + "// changed\n")
     let changed = try await run("resume saved")
     #expect(changed.code == 64)
-    #expect(changed.errors == "distcheck: saved: the checkpoint belongs to another version of \(path)\n")
+    #expect(changed.errors.hasPrefix("distcheck: saved: the checkpoint belongs to another version of \(path); "))
     try FileManager.default.removeItem(atPath: path)
     let gone = try await run("resume saved")
     #expect(gone.code == 64)

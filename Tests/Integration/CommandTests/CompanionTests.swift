@@ -151,7 +151,7 @@ import Testing
     let changed = try await shell("resume saved")
     #expect(changed.code == 64)
     let path = workspace.folder.appending(path: "steps.swift").path
-    #expect(changed.errors == "distcheck: saved: the checkpoint belongs to another version of \(path)\n")
+    #expect(changed.errors.hasPrefix("distcheck: saved: the checkpoint belongs to another version of \(path); "))
     try FileManager.default.removeItem(at: workspace.folder.appending(path: "numbers.swift"))
     let gone = try await shell("resume saved")
     #expect(gone.code == 64)

@@ -164,7 +164,7 @@ import Testing
     let outcome = try await workspace.run("doctor")
     #expect(outcome.code == 0)
     #expect(outcome.output.contains("✓ compiler") && outcome.output.contains(" optimizer "))
-    #expect(outcome.output.contains("pass: dialects, warnings, syntax tree, build plan, disabled passes, raw SIL"))
+    #expect(outcome.output.contains("pass: warnings, syntax tree, build plan, disabled passes, raw SIL"))
     let lost = try await workspace.run("doctor", environment: ["PATH": "/nowhere"])
     #expect(lost.code == 70)
     #expect(lost.output.contains("✗ compiler    swiftc is not on PATH"))

@@ -8,7 +8,7 @@ extension Fixture {
   static let writingSIL: String = #"""
     for file; do
       case $file in *.sil)
-        printf 'sil_stage canonical\nsil_witness_table Counter: ValueSpecification module CheckedSpecification {\n}\n' > "$file"
+        printf 'sil_stage canonical\nsil_witness_table Counter: Specification module CheckedSpecification {\n}\n' > "$file"
       esac
     done
     case " $* " in *" -emit-sil "*) exit; esac

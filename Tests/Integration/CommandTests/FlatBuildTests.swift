@@ -5,7 +5,7 @@ import Testing
 /// A build against flat collections has the results of the user's own text, or gives way to an ordinary build.
 @Suite(.timed) struct FlatBuildTests {
   private static let source: String = #"""
-    import DistCheckSwift
+    import DistCheck
     import Foundation
 
     let peers = [0, 1, 2].map { [$0, 100 + $0] }

@@ -30,8 +30,8 @@ import Testing
   }
 
   @Test func optionsForTestingTheEngineAreHidden() async throws {
-    #expect(try await !workspace.run("check", "--help").output.contains("--sieve"))
-    #expect(try await workspace.run("check", "--help-hidden").output.contains("--sieve"))
+    #expect(try await !workspace.run("check", "--help").output.contains("--storage"))
+    #expect(try await workspace.run("check", "--help-hidden").output.contains("--storage"))
   }
 
   @Test func noArgumentsPrintTheHelp() async throws {

@@ -104,7 +104,7 @@ import Testing
   ]
 
   private static let source: String = """
-    import DistCheckSwift
+    import DistCheck
     import Foundation
 
     \((open.map(\.0) + ordered + harmless + others).map(\.source).joined())

@@ -7,7 +7,7 @@ import Testing
   private static let imitate = Checkout.root.appending(path: "Tests/Scripts/Systems/macos/imitate").path
 
   private static let globals = """
-    import DistCheckSwift
+    import DistCheck
 
     nonisolated(unsafe) var written = false
 

@@ -5,7 +5,7 @@ import Testing
 @Suite(.timed) struct NetworkSetCommandTests {
   /// Each round sends a letter to every client, and any letter can be lost. So round r has 2^(r × clients) states.
   private static let specification: String = """
-    import DistCheckSwift
+    import DistCheck
 
     struct Mailing: Specification {
       struct Letter: NetworkMessage { var to: Int, text: String }

@@ -5,7 +5,7 @@ import Testing
 /// Follows the advice that a first draft gets.
 @Suite(.timed, .serialized) struct NextStepTests {
   private static let draft = """
-    import DistCheckSwift
+    import DistCheck
 
     struct FanOut: Specification {
       var servers = 9
@@ -75,7 +75,7 @@ import Testing
       Array(lines.drop { $0 != "// In \(title):" }.dropFirst().prefix { !$0.hasPrefix("//") })
     }
     let parts: [[Substring]] = [
-      ["import DistCheckSwift"], Array(lines.prefix { !$0.hasPrefix("// In") }),
+      ["import DistCheck"], Array(lines.prefix { !$0.hasPrefix("// In") }),
       ["struct Key: Hashable { var round: Int"], section("Key"),
       ["}", "enum Message: NetworkMessage {"], section("Message"), ["}", "struct Converted: BitwiseCopyable {"],
       section("State"), ["}", "struct State: Variables { var n = 0 }", "var actions: Actions<State> {"],
@@ -93,7 +93,7 @@ import Testing
     try Self.workspace.write(
       "paths.swift",
       """
-      import DistCheckSwift
+      import DistCheck
 
       struct Paths<let clients: Int>: Specification {
         typealias Client = ID<Clients, clients>

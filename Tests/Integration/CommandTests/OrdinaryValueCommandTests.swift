@@ -5,7 +5,7 @@ import Testing
 /// Tests the commands that read or write states on a specification whose state holds ordinary Swift values.
 @Suite(.timed, .needs(.python)) struct OrdinaryValueCommandTests {
   private static let specification: String = """
-    import DistCheckSwift
+    import DistCheck
 
     struct Board: Specification {
       struct State: Variables {

@@ -30,7 +30,7 @@ import Testing
       }
       """
     private static let specification: String = """
-      import DistCheckSwift
+      import DistCheck
       @testable import Cluster
       @testable import Slots
 

@@ -78,7 +78,7 @@ import Testing
     try workspace.write(
       "ratio.swift",
       """
-      import DistCheckSwift
+      import DistCheck
       struct Ratio: Specification {
         struct State: Variables { var left = 2 }
         var actions: Actions<State> { Action("Take") { s in s.left > 0 } then: { s in s.left -= 1 } }

@@ -4,7 +4,7 @@ import Testing
 @Suite(.timed) struct UnboundedNetworkTests {
   /// One step sends all messages, and each further step receives the oldest. So there are `count + 2` states.
   private static let specification: String = """
-    import DistCheckSwift
+    import DistCheck
 
     struct Burst: Specification {
       struct Note: NetworkMessage { var from: Int, to: Int, number: Int }

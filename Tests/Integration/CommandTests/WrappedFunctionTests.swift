@@ -6,7 +6,7 @@ import Testing
   /// hasher. If the two disagreed, the code would insert an element twice. Each subset of the names is one state.
   /// The names are both short and long, so a string whose references were counted wrongly would be freed too early.
   private static let specification: String = """
-    import DistCheckSwift
+    import DistCheck
 
     @_silgen_name("ce_has_own_hasher") func hasOwnHasher() -> Bool
 
@@ -36,7 +36,7 @@ import Testing
 
   /// Unoptimised code asks for the metadata of these types at every call. They differ only in their last argument.
   private static let generics: String = """
-    import DistCheckSwift
+    import DistCheck
 
     struct Pair<First, Second> { var first: First, second: Second }
 

@@ -294,7 +294,7 @@ extension Workspace {
   }
 
   /// Runs distcheck, and returns its exit code and its standard output followed by its standard error.
-  fileprivate func distcheck(_ arguments: [String]) async throws -> (status: Int32, output: String) {
+  func distcheck(_ arguments: [String]) async throws -> (status: Int32, output: String) {
     let outcome = try await Outcome.of(
       Executable.url, arguments, in: folder,
       environment: [

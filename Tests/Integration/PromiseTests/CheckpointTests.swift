@@ -9,7 +9,9 @@ import Testing
     let workspace = try Workspace()
     try await unpack(kind, of: release, in: workspace)
     // Once two-phase commit has ended, its steps change nothing, which these releases did not call a deadlock.
-    let outcome = try await release.shell(#"distcheck resume "$scratch/saved" --may-stop-anywhere --json"#, workspace)
+    // The specification has been edited, because it imported a module that is gone.
+    let outcome = try await release.shell(
+      #"distcheck resume "$scratch/saved" --edited --may-stop-anywhere --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
     // TLC and Stateright give these counts for two-phase commit with five resource managers.
@@ -129,11 +131,19 @@ import Testing
     try await expect(counts, resuming: model, of: .seventh)
   }
 
-  private func expect(_ counts: [Int], resuming kind: String, of release: Release) async throws {
+  /// Flat code has written this pool, and both builds can read it. A search written in Python gives the same counts.
+  @Test(arguments: ["always", "never"])
+  func resumesASearchOfFlatCollections(optimization: String) async throws {
+    try await expect([1801, 3377, 7], resuming: "flat", of: .eighth, optimization: optimization)
+  }
+
+  private func expect(_ counts: [Int], resuming kind: String, of release: Release, optimization: String = "never")
+    async throws
+  {
     let workspace = try Workspace()
     try await unpack(kind, of: release, in: workspace)
     let outcome = try await release.shell(
-      #"distcheck resume "$scratch/saved" --optimize never --json"#, workspace)
+      #"distcheck resume "$scratch/saved" --optimize \#(optimization) --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.output.prefix(1000))\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
     #expect([".distinctStates", ".generatedStates", ".depth"].map { values[$0] } == counts.map { ["\($0)"] })
@@ -153,7 +163,7 @@ import Testing
     try #require(unpacked.code == 0, "\(unpacked.errors)")
     try relocate(format: 4, of: .second, in: workspace)
     let outcome = try await Release.second.shell(
-      #"distcheck resume "$scratch/saved" --may-stop-anywhere --json"#, workspace)
+      #"distcheck resume "$scratch/saved" --edited --may-stop-anywhere --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
     #expect(
@@ -179,20 +189,17 @@ import Testing
     let checkpoint = StoredCheckpoint(written)
     try #require(checkpoint.format == format)
     try #require(checkpoint.data(replacing: [:]) == written)
-    let moved = checkpoint.data(replacing: [
-      "/var/tmp/distcheck-released/qualified.swift": release.files.appending(path: "qualified.swift").path,
-      "/var/tmp/distcheck-released/language.swift": release.files.appending(path: "language.swift").path,
-      "/var/tmp/distcheck-released/calls.swift": release.files.appending(path: "calls.swift").path,
-      "/var/tmp/distcheck-released/corrected.swift": release.files.appending(path: "corrected.swift").path,
-      "/var/tmp/distcheck-released/handlers.swift": release.files.appending(path: "handlers.swift").path,
-      "/var/tmp/distcheck-released/values.swift": release.files.appending(path: "values.swift").path,
-      "/var/tmp/distcheck-released/networks.swift": release.files.appending(path: "networks.swift").path,
-      "/var/tmp/distcheck-released/connections.swift": release.files.appending(path: "connections.swift").path,
-      "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(
-        path: "Checkpoints/symmetric/pointers.swift"
-      ).path,
-      "/var/tmp/distcheck-released/disk": workspace.folder.appending(path: "disk").path,
-    ])
+    let files = try FileManager.default.contentsOfDirectory(atPath: release.files.path).map {
+      ("/var/tmp/distcheck-released/\($0)", release.files.appending(path: $0))
+    }
+    let moved = checkpoint.data(
+      replacing: [
+        "/var/tmp/distcheck-released/qualified.swift": release.folder.appending(path: "../qualified.swift")
+          .standardized,
+        "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(
+          path: "Checkpoints/symmetric/pointers.swift"),
+        "/var/tmp/distcheck-released/disk": workspace.folder.appending(path: "disk"),
+      ].merging(files) { $1 }.mapValues(\.path))
     try moved.write(to: file)
   }
 }

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A released commit, and the folder in `Released` that records its interfaces and output.
+/// A released commit, and the folder in `Released` with the data that it has stored.
 struct Release: Sendable, CustomTestStringConvertible {
   let commit: String
   let checkpointFormat: UInt64
@@ -14,13 +14,15 @@ struct Release: Sendable, CustomTestStringConvertible {
   static let fifth: Release = Release(commit: "aa9174d5", checkpointFormat: 3)
   static let sixth: Release = Release(commit: "994b3caf", checkpointFormat: 3)
   static let seventh: Release = Release(commit: "1ceec305", checkpointFormat: 3)
+  static let eighth: Release = Release(commit: "01ac661f", checkpointFormat: 3)
+  /// The releases that have stored every kind of data. Later ones store only the kinds that have changed.
   static let all = [first, second, third, fourth, fifth, sixth, seventh]
 
   static let root = Checkout.root
   static let build = Executable.folder
 
   var folder: URL { Self.root.appending(path: "Tests/PromiseTests/Released/\(commit)") }
-  /// The folder with the release's specifications, mappings, logs and histories.
+  /// The folder with the specifications to which the stored data belongs.
   var files: URL { folder.appending(path: "Files") }
   var testDescription: String { commit }
 

@@ -2,16 +2,13 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A command line, and the result that a released executable gave for it.
+/// A command line that opens stored data, and the result that a released executable gave for it.
 struct ReleasedCommand: Decodable, Sendable {
   var name: String
   var line: String
   var exitCode: Int32
   /// Selected values from the JSON output, in the format of ``PrintedJSON/values``.
   var values: [String: [String]]?
-  /// Whether the specification compiles only with the operators that `Bounded` had in the first release.
-  var usesEarlierOperators: Bool?
-  var needsSolver: Bool?
 
   /// - Parameter file: The name of a JSON file in the release's folder that contains an array of commands.
   static func all(in file: String, of release: Release) throws -> [ReleasedCommand] {
@@ -20,25 +17,12 @@ struct ReleasedCommand: Decodable, Sendable {
 
   /// Expects today's executable to exit with the same code, and to print the same values and at least the same keys.
   func check(_ release: Release) async throws {
-    let outcome = try await release.shell(upgrade + line, Workspace())
+    let outcome = try await release.shell(line, Workspace())
     guard outcome.code == exitCode else {
       Issue.record("\(line): exits with \(outcome.code), not \(exitCode)\n\(outcome.errors)")
       return
     }
-    let notices = outcome.errorLines(containing: "compiled with the earlier operators")
-    #expect(notices == (usesEarlierOperators == true ? 1 : 0), "\(line)\n\(outcome.errors)")
     if line.split(separator: " ").contains("--json") { try check(PrintedJSON(outcome.output), release) }
-  }
-
-  /// The changelog's upgrade step for a specification whose last steps change nothing. It edits a copy of the files.
-  private var upgrade: String {
-    let resting = [("qualified.swift", "qualified.swift", "Qualified"), ("--model route", "language.swift", "Route")]
-    guard let (_, file, type) = resting.first(where: { line.contains($0.0) }) else { return "" }
-    return """
-      cp -R . "$scratch/files" && cd "$scratch/files" || exit
-      echo 'extension \(type) { func mayStop(_ s: State) -> Bool { true } }' >> \(file)
-
-      """
   }
 
   private func check(_ printed: PrintedJSON, _ release: Release) throws {

@@ -247,12 +247,12 @@ package struct CheckpointReader {
 }
 
 /// The path of the checkpoint file in a folder.
-public func checkpointPath(in folder: String) -> String { CheckpointFile.path(in: folder) }
+package func checkpointPath(in folder: String) -> String { CheckpointFile.path(in: folder) }
 
 /// Reads the strings in which a checkpoint records the command line of its search.
 ///
 /// - Throws: `FileError` if there is no checkpoint, or if it is torn or from another version.
-public func checkpointNotes(in folder: String) throws(FileError) -> [String] {
+package func checkpointNotes(in folder: String) throws(FileError) -> [String] {
   var reader = try CheckpointReader(folder: folder)
   return try reader.readNotes()
 }

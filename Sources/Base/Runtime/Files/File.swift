@@ -1,19 +1,21 @@
 import DistCheckSystem
 
 /// A file or folder that cannot be used.
-public struct FileError: Error, Equatable {
-  public var path: String
-  public var reason: String
+@usableFromInline
+package struct FileError: Error, Equatable {
+  @usableFromInline package var path: String
+  @usableFromInline package var reason: String
   /// True if distcheck itself refused to proceed, because another search uses the folder or distcheck did not write the
   /// file. False if a system call failed.
-  public var isRefusal = false
+  @usableFromInline package var isRefusal = false
 
   package init(_ path: String, code: Int32 = errno) {
     self.path = path
     reason = String(cString: strerror(code))
   }
 
-  public init(_ path: String, reason: String, isRefusal: Bool = false) {
+  @usableFromInline
+  package init(_ path: String, reason: String, isRefusal: Bool = false) {
     self.path = path
     self.reason = reason
     self.isRefusal = isRefusal
@@ -21,7 +23,7 @@ public struct FileError: Error, Equatable {
 }
 
 extension FileError: CustomStringConvertible {
-  public var description: String { "\(path): \(reason)" }
+  @usableFromInline package var description: String { "\(path): \(reason)" }
 }
 
 package enum WholeFile {
@@ -39,11 +41,11 @@ package enum WholeFile {
   }
 }
 
-public enum Folder {
+package enum Folder {
   /// Creates a folder unless it already exists.
   ///
   /// - Throws: `FileError` if the folder is not writable.
-  public static func make(_ path: String) throws(FileError) {
+  package static func make(_ path: String) throws(FileError) {
     var prefix = path.hasPrefix("/") ? "/" : ""
     for part in path.split(separator: "/") {
       prefix += prefix.isEmpty || prefix.hasSuffix("/") ? part : "/" + part

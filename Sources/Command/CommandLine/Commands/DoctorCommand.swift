@@ -106,7 +106,7 @@ struct DoctorCommand: AsyncParsableCommand {
       return .absent("not tried")
     }
 
-    let essential: [CompilerFeature] = [.dialects, .warnings]
+    let essential: [CompilerFeature] = [.warnings]
     let all = essential + [.syntaxTree, .buildPlan, .disabledPasses, .rawSIL]
     var failing: [CompilerFeature] = []
     do {

@@ -3,7 +3,7 @@ extension NewCommand.Style {
 
   private static func actions(_ type: String) -> String {
     """
-    import DistCheckSwift
+    import DistCheck
 
     /// A lock server: at most one client holds the lock.
     ///
@@ -72,7 +72,7 @@ extension NewCommand.Style {
 
   private static func program(_ type: String) -> String {
     """
-    import DistCheckSwift
+    import DistCheck
 
     /// A lock server: at most one client holds the lock.
     ///

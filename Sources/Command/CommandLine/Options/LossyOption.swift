@@ -1,9 +1,9 @@
 import ArgumentParser
-import DistCheckMessages
+import DistCheckKernel
 
 /// The value of `--lossy`: `bits=24`, `bitstate`, `bitstate=256M`.
 struct LossyOption {
-  let kind: Request.Lossy
+  let kind: SearchOptions.Lossy
   let text: String
 
   /// The size suffixes K, M and G are powers of 1,024.

@@ -10,7 +10,7 @@ enum OptionName: String, CaseIterable, CustomStringConvertible {
   case mutate, negativeBalances, networkSets, nightly, noInference, noRewrite, noSelfCheck, object, optimize, outcome,
     output
   case pattern, plot, precision, problems, property, reduce, replay, replyTimeout, safety, sarif, save, scheduler
-  case seed, selfCheck, separate, shard, show, sieve, smt, spill, statistics, storage, strategy, strict, stub, svg
+  case seed, selfCheck, separate, shard, show, smt, spill, statistics, storage, strategy, strict, stub, svg
   case symmetry, tables, terminal, threads, timeUnit, timeout, tour, traceFormat, traceTo, truncated, type, verbose
   case versions, walks, weight, whyLarge, whyNot, with, witness
 

@@ -13,8 +13,6 @@ package struct CacheEntry {
   let folder: URL
 
   package static let notePrefix = "compared-"
-  /// Releases up to 0.4.3 have left files with this prefix in their entries.
-  private static let guardFilterPrefix: String = "sieve-"
   package static let reductionPrefix = "reduction-"
   private static let magic = "distcheck entry 1"
 
@@ -166,7 +164,7 @@ package struct CacheEntry {
     unlink(manifest.path)
     if unlink(program.path) != 0 { rmdir(program.path) }
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
-    let prefixes = [Self.notePrefix, Self.guardFilterPrefix, Self.reductionPrefix]
+    let prefixes = [Self.notePrefix, Self.reductionPrefix]
     for name in names
     where [Self.modelsName, Self.factsName].contains(name) || prefixes.contains(where: name.hasPrefix) {
       unlink(folder.appending(path: name).path)

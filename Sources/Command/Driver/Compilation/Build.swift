@@ -77,10 +77,11 @@ package struct Build: Hashable, Sendable {
   /// passed to a function, and code generation crashes on the bare array, so arguments are kept whole. Second, two
   /// passes wrongly assume that loads and stores of a whole `InlineArray` are independent of a write to one of its
   /// elements.
-  func flags(in dialect: Dialect, mayOptimize: Bool) -> [String] {
+  func flags(forCollections: Bool, mayOptimize: Bool) -> [String] {
     let level = mayOptimize && kind != .unoptimized && kind != .reference ? Self.optimizerFlags : ["-Onone"]
-    return level + timeSavers(in: dialect) + ["-wmo", "-gline-tables-only", "-swift-version", "6", "-parse-as-library"]
-      + Self.disabledPasses + Platform.nativeProcessorFlags
+    return level + timeSavers(forCollections: forCollections)
+      + ["-wmo", "-gline-tables-only", "-swift-version", "6", "-parse-as-library"] + Self.disabledPasses
+      + Platform.nativeProcessorFlags
   }
 
   /// Whether to pass the private flags that only save time. A later compiler may reject them. Only the compiler that
@@ -94,14 +95,14 @@ package struct Build: Hashable, Sendable {
   }
 
   /// Flags that only shorten the compilation.
-  private func timeSavers(in dialect: Dialect) -> [String] {
+  private func timeSavers(forCollections: Bool) -> [String] {
     guard Self.savesTime else { return [] }
     let checksOfCompiler: [String] = ["-Xfrontend", "-sil-verify-none", "-Xfrontend", "-disable-llvm-verify"]
     guard kind != .unoptimized, kind != .reference else { return checksOfCompiler }
 
     // The unoptimised build looks for data races, and LLVM optimises the loops again.
     var passes: [String] = ["send-non-sendable", "loop-invariant-code-motion", "bcopts"]
-    if kind == .flat || !dialect.contains(.swiftValues) {
+    if kind == .flat || !forCollections {
       // These passes save reference counting, which only Swift's collections need.
       passes += [
         "release-hoisting", "late-release-hoisting", "retain-sinking", "arc-sequence-opts", "destroy-hoisting",

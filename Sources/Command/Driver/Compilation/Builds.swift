@@ -159,7 +159,5 @@ package final class Builds: Sendable {
       }
       Terminal.passOn(outcome.diagnostics)
     }
-    let notice = Dialect.earlierOperatorsNotice(for: file)
-    if outcome.dialect.contains(.earlierOperators), isNew(notice) { Terminal.complain(notice) }
   }
 }

@@ -58,12 +58,9 @@ extension SpecificationCompiler {
     distinct.networkCapacity = CapacityProbe.distinctCapacity
 
     let work = try cache.workFolder()
-    let texts = file.sources.map(\.source)
-    let generated = try work.write(
-      main(distinct) + dialect.declarations(for: texts) + CapacityProbe.declarations, to: GeneratedSource.mainName)
+    let generated = try work.write(main(distinct) + CapacityProbe.declarations, to: GeneratedSource.mainName)
     let paths = try file.sources.map { try work.write($0.source, to: $0.name) }
-    let overlay = try overlayArguments(for: texts, at: paths, in: work)
-    let arguments = frontendArguments(["-typecheck", generated]) + overlay + paths
+    let arguments = frontendArguments(["-typecheck", generated]) + paths
     return probe.answers(after: try await run(toolchain.compiler, arguments, in: work))
   }
 }

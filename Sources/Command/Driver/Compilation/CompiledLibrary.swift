@@ -19,13 +19,10 @@ package struct CompiledLibrary: Sendable {
   /// The modules that a specification can import: `DistCheckSwift`, and those that it depends on, directly or not.
   static let moduleNames: [String] =
     [
-      "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Flat", "Formulas", "Graphs", "JSON",
-      "Kernel",
-      "Language", "Logs", "Mappings", "Markov", "Messages", "Participants", "Proofs", "Prover", "Reductions",
-      "Reporting", "Runtime",
-      "Saturation", "Scenarios", "Search", "Simulation", "StateSpace", "Swift", "Symbolic", "Symmetry", "System",
-      "Tables",
-      "Temporal",
+      "", "Cluster", "Conformance", "Driving", "Explanations", "Flat", "Formulas", "Graphs", "JSON", "Kernel",
+      "Language", "Logs", "Mappings", "Markov", "Messages", "Participants", "Prover", "Reductions", "Reporting",
+      "Runtime", "Saturation", "Scenarios", "Search", "Simulation", "StateSpace", "Swift", "Symmetry", "System",
+      "Tables", "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
 
   /// Finds the library in the folder that `DISTCHECK_LIBRARY` names, or else next to the executable.

@@ -210,20 +210,19 @@ extension CompilerAdvice {
     let pattern = /'([^']*)' (?:\(aka '[^']*'\) )?(?:does not )?conform to (?:protocol )?'(\w+)'/
     guard let (_, subject, wanted) = error.text.firstMatch(of: pattern)?.output else { return nil }
     let declared = error.code.type(at: error.index - 1)
-    if let advice = releasedConstraint(on: subject, to: wanted, error) { return advice }
 
     switch wanted {
     case "Equatable", "Hashable":
       return conformance(of: subject, to: String(wanted), error)
-    case "NetworkMessage", "ValueMessage":
+    case "NetworkMessage":
       guard ["Int", "Bool", "String"].contains(subject) else {
         return conformance(of: subject, to: "NetworkMessage", error)
       }
       return Advice("declare a message type for the network: enum Message: NetworkMessage { case value(\(subject)) }")
-    case "Variables", "ValueVariables":
+    case "Variables":
       guard let declared else { return conformance(of: subject, to: "Variables", error) }
       return missingDefault(in: declared, error.code)
-    case "Specification", "ValueSpecification":
+    case "Specification":
       return declared.flatMap { missingDefault(in: $0, error.code) ?? missingInitialState(in: $0, error.code) }
     case "BitwiseCopyable" where ["Store", "WatchedStore", "History", "Sessions"].contains(error.code[error.index]):
       return Advice(

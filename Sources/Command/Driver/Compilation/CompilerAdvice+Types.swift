@@ -50,11 +50,9 @@ extension CompilerAdvice {
   private static func hidden(at use: Int, in code: SourceTokens) -> Advice? {
     let name = code[use]
     guard let declaration = code.hidingType(named: name, at: use) else { return nil }
-    // Unlike `DistCheck.Packet`, `ValuePacket` accepts any body.
-    let replacement = name == "Packet" ? "ValuePacket" : "DistCheck.\(name)"
     return Advice(
       "your \(code[declaration - 1]) \(name) on line \(code.line(of: declaration)) hides the library's \(name); "
-        + "rename your type, or write \(replacement) here", at: use)
+        + "rename your type, or write DistCheck.\(name) here", at: use)
   }
 
   // MARK: Concurrency and ownership

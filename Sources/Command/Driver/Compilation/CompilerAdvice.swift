@@ -38,6 +38,10 @@ enum CompilerAdvice {
         "\(field) needs a capacity before the type of its elements: <4, Element>; or write UnboundedNetwork<Element>",
       /generic type '(?:Log|Queue|Bag|ValueSet)' specialized with too few/:
         "\(field) needs a capacity before the type of its elements: <4, Element>",
+      /for-in loop requires '(?:\S*\.)?(?:Map|Table)<.* to conform to 'Sequence'/:
+        "loop over the keys and values with for (key, value) in map.entries, or over map.keys or map.values",
+      /has non-bitwise-copyable type/:
+        "a type that holds a collection or a string is not BitwiseCopyable, and need not be; remove that conformance",
       /pack expansion requires that ''/:
         "the types of the closures' parameters are unknown; list them after the action's name, as in for: Client.self",
       /contextual closure type '\(Me<.*-> Bool' expects 1 argument/:
@@ -130,7 +134,7 @@ enum CompilerAdvice {
   }
 
   private static func advice(for error: CompilerMessage) -> Advice? {
-    if let advice = adviceForCatalogue(error) ?? adviceForOwnType(error) ?? adviceForGuess(error) { return advice }
+    if let advice = adviceForOwnType(error) ?? adviceForGuess(error) { return advice }
 
     if let rule = rules.first(where: { error.text.contains($0.key) }) {
       return Advice(rule.value.replacing(field, with: error.field))

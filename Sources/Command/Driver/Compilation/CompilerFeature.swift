@@ -27,15 +27,6 @@ package struct CompilerFeature: Sendable {
     return try Builds(of: SpecificationFile(path: PrivateFolder.write(source, to: "trial.swift").path))
   }
 
-  /// The declarations of a `Dialect` shadow the library's, and the errors without them have locations.
-  package static let dialects: CompilerFeature = CompilerFeature(
-    "dialects", loss: "a file that imports DistCheck cannot have Swift collections in its state"
-  ) {
-    let compiler = try example(state: "var jobs: [Int] = []", action: "{ s in s.jobs = [1] }").compiler
-    guard try await compiler.errors(for: Build(.unoptimized)) != nil else { return false }
-    return try await compiler.using(.swiftValues).errors(for: Build(.unoptimized)) == []
-  }
-
   /// The compiler warns of a guard without an effect in the way that `ForgottenEffects` expects.
   package static let warnings: CompilerFeature = CompilerFeature(
     "warnings", loss: "an action with a guard and no effect would go unnoticed"
@@ -46,7 +37,8 @@ package struct CompilerFeature: Sendable {
       action: guards.map { "{ s in \($0) }" }.joined(separator: "\nAction(\"Step\") "))
     let output = try await builds.examine(builds.file, ["-typecheck"]).errors
     let checked = ForgottenEffects.promote(in: output, sources: [builds.file.url.path: builds.file.source])
-    return ErrorLocation.all(in: checked).subtracting(ErrorLocation.all(in: output)).count == guards.count
+    func errors(in text: String) -> Set<Substring> { Set(text.matches(of: /(?m)^\S.*?:\d+:\d+: error:/).map(\.output)) }
+    return errors(in: checked).subtracting(errors(in: output)).count == guards.count
   }
 
   /// The optimiser's faulty passes are really turned off. The compiler ignores the name of a pass that it does not know.

@@ -1,7 +1,7 @@
 /// What the declarations in some sources store, as far as their text shows.
 ///
 /// Names are not resolved by scope, and types are not inferred. An answer is therefore only "yes" if it holds for every
-/// declaration with the name. `DialectChoice` relies on that, and leaves all other cases to the compiler.
+/// declaration with the name.
 struct DeclaredTypes {
   private typealias Words = ArraySlice<SourceWord>
 
@@ -17,8 +17,6 @@ struct DeclaredTypes {
     var protocols: [String]
     /// The index of the declaration that contains this one.
     var owner: Int?
-    /// Whether the protocols have their meaning from `DistCheck`, and not from `DistCheckSwift`.
-    var isStrict: Bool
     var isReference: Bool = false
     /// The stored properties, the payloads of the cases, or the aliased type.
     var parts: [Typing] = []
@@ -33,7 +31,7 @@ struct DeclaredTypes {
   private static let keywords: Set<String> = [
     "{", "}", "actor", "case", "class", "enum", "extension", "func", "let", "struct", "typealias", "var",
   ]
-  private static let strictProtocols: Set<String> = ["Variables", "NetworkMessage", "Volatile"]
+  private static let protocolsOfParts: Set<String> = ["Variables", "NetworkMessage", "Volatile"]
   private static let swiftTypes: Set<String> = [
     "Array", "ArraySlice", "Character", "ContiguousArray", "Data", "Dictionary", "Set", "String", "Substring",
     "StandIns",
@@ -42,42 +40,20 @@ struct DeclaredTypes {
   private static let wrappers: Set<String> = ["Disk", "Ghost", "InlineArray", "Map", "Optional", "PerRequest", "Table"]
   private static let arrayMethods: Set<String> = ["compactMap", "map", "sorted"]
 
-  init(in sources: [String], _ codes: [SourceTokens]) {
-    for (source, code) in zip(sources, codes) {
-      let isRelaxed = source[...].has("DistCheckSwift") && SourceOutline(source).modules.contains("DistCheckSwift")
-      read(SourceWord.all(in: source, code)[...], isStrict: !isRelaxed)
+  init(in sources: [String], _ codes: [SourceTokens]? = nil) {
+    for (source, code) in zip(sources, codes ?? sources.map(SourceTokens.init)) {
+      read(SourceWord.all(in: source, code)[...])
     }
   }
 
   // MARK: Questions
 
-  /// Whether a state, a message or a similar type holds a Swift collection, although `DistCheck` does not allow it.
-  var needsSwiftValues: Bool {
-    let hasNestedState = declarations.contains { $0.name == "State" && $0.owner != nil }
-    let specifications = declarations.filter { $0.isStrict && $0.protocols.contains("Specification") }
-    let states = declarations.filter { type in
-      guard type.name == "State" else { return false }
-      guard let owner = type.owner else { return !hasNestedState && !specifications.isEmpty }
-      return specifications.contains { $0.name == declarations[owner].name }
-    }
-    return states.contains { holdsCollection($0, within: []) }
-      || hasCollection { $0.isStrict && !Self.strictProtocols.isDisjoint(with: $0.protocols) }
+  /// Whether a state, a message or a similar type holds a Swift collection.
+  var storesCollections: Bool {
+    hasCollectionInState || hasCollection { !Self.protocolsOfParts.isDisjoint(with: $0.protocols) }
   }
 
   var hasCollectionInState: Bool { declarations.contains { $0.name == "State" && holdsCollection($0, within: []) } }
-
-  var misusesBitwiseCopyable: Bool { hasCollection { $0.protocols.contains("BitwiseCopyable") } }
-
-  /// Whether all variables with this name are a `Map` or a `Table`.
-  func isMap(_ name: String) -> Bool {
-    variables[name]?.allSatisfy { typing in
-      switch typing {
-      case .annotation(let words), .initializer(let words):
-        guard let (name, _, rest) = words.path, ["Map", "Table"].contains(name), !declares(name) else { return false }
-        return rest.afterCall.isEmpty
-      }
-    } ?? false
-  }
 
   /// Whether all variables with this name are an array, a set or a dictionary.
   func isSwiftCollection(_ name: String) -> Bool {
@@ -171,7 +147,7 @@ struct DeclaredTypes {
 
   // MARK: Reading
 
-  private mutating func read(_ words: Words, isStrict: Bool) {
+  private mutating func read(_ words: Words) {
     // For each open brace, the declaration whose body it begins.
     var scopes: [Int?] = []
     var rest = words
@@ -192,7 +168,7 @@ struct DeclaredTypes {
 
         let header = after.prefix { $0.text != "{" }
         let protocols = header.prefix { $0.text != "where" }.map(\.text)
-        var type = Declaration(name: name, protocols: protocols, owner: owner, isStrict: isStrict)
+        var type = Declaration(name: name, protocols: protocols, owner: owner)
         type.isReference = ["class", "actor"].contains(word.text) || before.last?.text == "indirect"
         scopes.append(word.text == "extension" ? nil : declarations.count)
         if word.text == "extension" { extensions.append(type) } else { declarations.append(type) }
@@ -200,7 +176,7 @@ struct DeclaredTypes {
       case "typealias":
         guard let (name, _, after) = rest.path, after.first?.text == "=" else { continue }
         let aliased = Typing.annotation(after.statement)
-        declarations.append(Declaration(name: name, protocols: [], owner: owner, isStrict: isStrict, parts: [aliased]))
+        declarations.append(Declaration(name: name, protocols: [], owner: owner, parts: [aliased]))
       case "case":
         guard let owner else { continue }
         if before.last?.text == "indirect" { declarations[owner].isReference = true }

@@ -267,7 +267,7 @@ enum GeneratedSource {
     """
     extension DistCheck.Model {
       @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-      init\(type == nil ? "<S: ValueSpecification>" : "")(
+      init\(type == nil ? "<S: DistCheck.Specification>" : "")(
         _ name: Swift.String, _ specification: \(type ?? "S"), file: Swift.String = #fileID, line: Swift.Int = #line
       ) { \(body) }
     }

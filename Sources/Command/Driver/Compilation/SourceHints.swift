@@ -8,7 +8,7 @@ package enum SourceHints {
     let code = SourceTokens(source)
     return code.occurrences(of: "var", "initial", ":", "State", "{").compactMap { index in
       guard let type = code.type(around: index), type.body.contains(index),
-        type.header.contains(where: { ["Specification", "ValueSpecification"].contains(code[$0]) })
+        type.header.contains(where: { code[$0] == "Specification" })
       else { return nil }
       return "\(path):\(code.line(of: index)): this initial state is ignored, because it has the wrong type; write "
         + "var initial: Initial<State> { State(…) }"

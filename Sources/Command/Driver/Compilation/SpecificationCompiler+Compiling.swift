@@ -35,7 +35,7 @@ extension SpecificationCompiler {
     let optimizer = usesOptimizer ? toolchain.optimizer : nil
     let product = try await productArguments(for: build, hasOptimizer: optimizer != nil)
     let result = try await run(toolchain.compiler, compilerArguments(for: build, files, in: work) + product, in: work)
-    let output = withOriginalNames(result.output + result.errors)
+    let output = result.output + result.errors
 
     try await checkDiskAndToolchain(result, output: output)
     if toolchain.usesLLD, !result.isSuccess, output.contains("link command failed") {
@@ -66,11 +66,8 @@ extension SpecificationCompiler {
       guard promoted.contains(/:\d+:\d+: error:/) else {
         throw CommandError(.internalError, "\(file.path): \(toolchain.compiler.path) failed (\(result.status))")
       }
-      throw rejection(diagnostics: diagnostics, output: output)
+      throw rejection(diagnostics: diagnostics)
     }
-
-    // Another build may use this one's IR before it is finished, and has to know the dialect by then.
-    file.dialect.value = dialect
 
     if let optimizer, try await !optimize(in: work, with: optimizer) {
       // While `CompilerTrial` is testing the compiler, report the failure instead of falling back to another way of
@@ -105,11 +102,10 @@ extension SpecificationCompiler {
   }
 
   /// All arguments except those of `productArguments`.
-  private func compilerArguments(for build: Build, _ files: InputFiles, in work: WorkFolder) throws -> [String] {
+  private func compilerArguments(for build: Build, _ files: InputFiles, in work: WorkFolder) -> [String] {
     let limit = typeCheckerLimit.flatMap { ["-Xfrontend", $0] }
-    let overlay = try overlayArguments(for: files.texts, at: files.compiledPaths, in: work)
-    let flags = build.flags(in: dialect, mayOptimize: !omittedStages.contains(.optimization))
-    let options = flags + limit + overlay + moduleArguments + argumentsForSIL(of: build, in: work)
+    let flags = build.flags(forCollections: usesCollections, mayOptimize: !omittedStages.contains(.optimization))
+    let options = flags + limit + moduleArguments + argumentsForSIL(of: build, in: work)
     return options + [files.generated] + files.compiledPaths + ["-o", work.program.path]
   }
 
@@ -145,10 +141,10 @@ extension SpecificationCompiler {
     return !Diagnostics.hasSyntaxError(output)
   }
 
-  private func rejection(diagnostics: String, output: String) -> Rejection {
+  private func rejection(diagnostics: String) -> Rejection {
     let error = CommandError.doesNotCompile(
       "\(file.path): does not compile", diagnostics: diagnostics, explanation: explanation(of: diagnostics))
-    return Rejection(error: error, locations: ErrorLocation.all(in: output))
+    return Rejection(error: error)
   }
 
   /// Advice to append to "does not compile". It is empty if the diagnostics speak for themselves.

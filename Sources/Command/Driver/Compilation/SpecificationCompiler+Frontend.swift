@@ -39,15 +39,9 @@ extension SpecificationCompiler {
     async throws -> ChildProcess.Result
   {
     let work = try cache.workFolder()
-    let dialect = knownDialect
-    let texts = version.sources.map(\.source)
-    let declarations = dialect.declarations(for: texts)
-    let generated = declarations.isEmpty ? [] : [try work.write(declarations, to: GeneratedSource.mainName)]
     let paths = version.sources.map(\.url.path)
     let sourceArguments = paths.flatMap { path in path == primary?.url.path ? ["-primary-file", path] : [path] }
-    let overlay = try using(dialect).overlayArguments(for: texts, at: paths, in: work)
-    return try await run(
-      toolchain.compiler, frontendArguments(arguments) + overlay + sourceArguments + generated, in: work)
+    return try await run(toolchain.compiler, frontendArguments(arguments) + sourceArguments, in: work)
   }
 
   /// The unoptimised SIL (Swift's intermediate language) of a version of the file, from the cache if possible.
@@ -55,9 +49,7 @@ extension SpecificationCompiler {
     let arguments = ["-emit-silgen", "-Xllvm", "-sil-print-debuginfo", "-o", "-"]
     // SIL contains the paths of its sources.
     let sources = version.sources.flatMap { [$0.url.path, $0.source] }
-    let declarations = knownDialect.declarations(for: version.sources.map(\.source))
-    let inputs = (arguments + [identity, modules.digest, modules.fingerprint, declarations] + sources)
-      .joined(separator: "\n--\n")
+    let inputs = (arguments + [identity, modules.digest, modules.fingerprint] + sources).joined(separator: "\n--\n")
     if let entry = cache.program(for: inputs), let data = try? Data(contentsOf: entry) {
       return String(decoding: data, as: UTF8.self)
     }
@@ -88,10 +80,8 @@ extension SpecificationCompiler {
       (path: source.path, compiled: try work.write(version.text, to: source.name))
     }
 
-    let overlay = try overlayArguments(for: versions.map(\.text), at: sources.map(\.compiled), in: work)
-    let arguments = frontendArguments(["-typecheck", generated]) + overlay + sources.map(\.compiled)
-    let result = try await run(toolchain.compiler, arguments, in: work)
-    let output = withOriginalNames(result.errors)
+    let arguments = frontendArguments(["-typecheck", generated]) + sources.map(\.compiled)
+    let output = try await run(toolchain.compiler, arguments, in: work).errors
     let errors = zip(versions, sources).map { version, source in version.errors(in: output, path: source.compiled) }
     return Diagnostics.filter(errors.joined(), sources: sources, generated: generated)
   }

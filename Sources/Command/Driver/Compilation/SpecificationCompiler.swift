@@ -7,17 +7,17 @@ import Synchronization
 /// Turns one specification file into programs, or finds them in the cache. It prints no diagnostics.
 ///
 /// `make` is the entry point. Unless the build is cached, it compiles the file together with a generated main file in a
-/// work folder, and moves the program into the cache. If the file has errors, `make` may try one other `Dialect`.
+/// work folder, and moves the program into the cache.
 ///
 /// The extensions have the details: cache keys (`+Cache`), one run of the Swift compiler (`+Compiling`), runs that
-/// produce no program (`+Frontend`), `+Dialects`, `+Optimization`, `+Linking`, `+Flat` and `+Inspection`.
+/// produce no program (`+Frontend`), `+Optimization`, `+Linking`, `+Flat` and `+Inspection`.
 ///
 /// The compiler keeps these invariants:
 ///
 /// - A cache key covers everything that a program depends on. Add any new input to `inputs(of:main:)`.
 /// - Only a finished program enters the cache.
-/// - A compiler is a value. To try another dialect or to fall back to another tool, a method changes a copy, so other
-///   builds are not affected. The copies share only `file.dialect`, the package's modules and the lazy texts.
+/// - A compiler is a value. To fall back to another tool, a method changes a copy, so other builds are not affected.
+///   The copies share only the package's modules and the lazy texts.
 struct SpecificationCompiler: Sendable {
   let file: SpecificationFile
   let package: SwiftPackage?
@@ -35,7 +35,6 @@ struct SpecificationCompiler: Sendable {
   /// Whether the type checker should give up early in a file that declares a `Role`, where diagnosing a mistake can
   /// take a very long time.
   var limitsTypeChecker: Bool = true
-  private(set) var dialect: Dialect = []
   /// Every lookup in the cache needs these parts of the generated source, and scanning for them is slow.
   private let traits: LazyText = LazyText()
   private let omissionOfLemmas: LazyText = LazyText()
@@ -45,18 +44,12 @@ struct SpecificationCompiler: Sendable {
     var program: Result<URL, CommandError>
     /// The compiler's errors and warnings; empty for a program from the cache.
     var diagnostics: String = ""
-    var dialect: Dialect = []
-    /// Where the compiler has found errors. Errors that distcheck has added are not included.
-    var errors: Set<ErrorLocation> = []
     /// Set if only the rewritten text of a flat build has failed, so that the ordinary build should be used.
     var flatFailure: Rewriting?
   }
 
-  /// Thrown if the specification itself has errors, which another dialect may not have.
-  struct Rejection: Error {
-    let error: CommandError
-    let locations: Set<ErrorLocation>
-  }
+  /// Thrown if the specification itself has errors.
+  struct Rejection: Error { let error: CommandError }
 
   init(_ file: SpecificationFile) throws(CommandError) {
     self.file = file
@@ -76,11 +69,8 @@ struct SpecificationCompiler: Sendable {
     CommandError(.inconclusive, "\(file.path): interrupted during compilation")
   }
 
-  func using(_ dialect: Dialect) -> SpecificationCompiler {
-    var compiler = self
-    compiler.dialect = dialect
-    return compiler
-  }
+  /// Whether the state seems to hold Swift's collections, for which other optimisations pay. No verdict depends on it.
+  var usesCollections: Bool { DeclaredTypes(in: file.sources.map(\.source)).storesCollections }
 
   // MARK: Making a program
 
@@ -92,15 +82,7 @@ struct SpecificationCompiler: Sendable {
     if let outcome = cached(build) { return outcome }
 
     willCompile()
-    let first = await using(knownDialect).attempt(build)
-    if first.errors.isEmpty { return first }
-
-    do {
-      guard let other = try await betterDialect(than: first, for: build) else { return first }
-      let second = await using(other).attempt(build)
-      // Show the second attempt only if it has removed an error.
-      return second.errors.isSuperset(of: first.errors) ? first : second
-    } catch { return Outcome(program: .failure(CommandError(error))) }
+    return await makeAnew(build)
   }
 
   /// Builds the modules that the file imports from its package, and checks that the toolchain supports this build.
@@ -120,8 +102,8 @@ struct SpecificationCompiler: Sendable {
     }
   }
 
-  /// Builds the program in this compiler's dialect, and adds it to the cache.
-  private func attempt(_ build: Build) async -> Outcome {
+  /// Builds the program, and adds it to the cache.
+  private func makeAnew(_ build: Build) async -> Outcome {
     var diagnostics = ""
     do {
       let main = main(build)
@@ -145,19 +127,18 @@ struct SpecificationCompiler: Sendable {
         throw CommandError(.inconclusive, "\(file.path): its package has changed during the run; run distcheck again")
       }
 
-      let program = try store(work, inputs: cacheKey(inputs, dialect), isText: build.kind == .ir)
+      let program = try store(work, inputs: inputs, isText: build.kind == .ir)
       // Log that the build had warnings. A cached program does not show them again, so CI must not keep it for its next
       // run.
       if !diagnostics.isEmpty { appendToLog("warned \(program.path)") }
-      return Outcome(program: .success(program), diagnostics: diagnostics, dialect: dialect)
+      return Outcome(program: .success(program), diagnostics: diagnostics)
     } catch let failure as FlatFailure {
       return Outcome(
         program: .failure(CommandError(.internalError, failure.rewriting.text)), flatFailure: failure.rewriting)
     } catch let rejection as Rejection {
-      return Outcome(
-        program: .failure(rejection.error), diagnostics: diagnostics, dialect: dialect, errors: rejection.locations)
+      return Outcome(program: .failure(rejection.error), diagnostics: diagnostics)
     } catch {
-      return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics, dialect: dialect)
+      return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics)
     }
   }
 
@@ -165,8 +146,7 @@ struct SpecificationCompiler: Sendable {
   private func writeProgram(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String)
     async throws
   {
-    let dialectDeclarations = dialect.declarations(for: file.sources.map(\.source))
-    let declarations = try await dialectDeclarations + declarationsForBoundedNetworks(in: build)
+    let declarations = try await declarationsForBoundedNetworks(in: build)
     if build.kind == .flat {
       return try await compileFlat(build, declarations: declarations, in: work, &diagnostics)
     }
@@ -176,7 +156,7 @@ struct SpecificationCompiler: Sendable {
 
   // MARK: The generated source
 
-  /// The text of the generated main file, without the declarations of a dialect.
+  /// The text of the generated main file.
   func main(_ build: Build) -> String {
     let importsPackage = !modules.isEmpty
     let traits = traits.value { GeneratedSource.traits(of: file, importsPackage: importsPackage) }
@@ -184,7 +164,7 @@ struct SpecificationCompiler: Sendable {
       + additions(to: build)
   }
 
-  /// The declarations that shadow the library's in a build, whatever its dialect.
+  /// The declarations that shadow the library's in a build.
   func additions(to build: Build) -> String {
     let lemmas = build.kind == .unoptimized ? "" : omissionOfLemmas.value { GeneratedSource.omissionOfLemmas(in: file) }
     return lemmas + UnboundedNetworks.declarations(for: file, capacity: build.networkCapacity)

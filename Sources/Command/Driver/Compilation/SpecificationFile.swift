@@ -12,7 +12,6 @@ package struct SpecificationFile: Sendable {
   package var specifications: [Declaration]
   /// Whether every build needs the code of the `Inductive` properties.
   package var isForProofs: Bool = false
-  let dialect: KnownDialect = KnownDialect()
   let knownFacts: KnownFacts = KnownFacts()
   let packageBuild: PackageBuild = PackageBuild()
 
@@ -153,7 +152,7 @@ package struct SpecificationFile: Sendable {
 
   package mutating func addMapping(_ path: String) throws(CommandError) {
     let parts = try add(path)
-    let found = try Self.declarations(of: ["LogMapping", "ValueLogMapping"], in: parts[0])
+    let found = try Self.declarations(of: ["LogMapping"], in: parts[0])
     guard let first = found.first else {
       throw CommandError(.notASpecification, "\(path): is not a mapping: no struct in it conforms to LogMapping")
     }
@@ -226,7 +225,7 @@ package struct SpecificationFile: Sendable {
     return try files(at: path, with: others)[0]
   }
 
-  private static let protocols: [StaticString] = ["Specification", "ValueSpecification"]
+  private static let protocols: [StaticString] = ["Specification"]
 
   private static let noSpecification =
     "is not a specification: it does not declare a \"struct Name: Specification\""

@@ -28,7 +28,7 @@ package enum UnboundedNetworks {
       ? "; if this is a Network<\(capacity), …>, give it another capacity, because the two are the same type here" : ""
     return """
       import CDistCheckEngine
-      public typealias \(name)<Message: DistCheck.ValueMessage> = DistCheck.Network<\(capacity), Message>
+      public typealias \(name)<Message: DistCheck.NetworkMessage> = DistCheck.Network<\(capacity), Message>
       extension DistCheck.Network {
         @_transparent public var capacity: Swift.Int {
           if Self.capacity == \(capacity) {

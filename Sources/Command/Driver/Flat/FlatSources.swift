@@ -32,13 +32,12 @@ struct FlatSources {
     zip(file.sources, codes).map { FlatRewriter($0.source, $1, names, types).withClosuresForKeyPaths() }
   }
 
-  /// The declarations that give the names of Swift's collections their new meaning, and take the place of the dialect's
-  /// aliases with the same names.
-  var aliases: [(name: String, type: String)] {
+  /// The declarations that give the names of Swift's collections their new meaning.
+  var aliases: String {
     let topLevel = Set(file.sources.flatMap { SourceOutline($0.source).types })
     return [
       ("Array", "FlatArray"), ("ArraySlice", "FlatSlice"), ("Set", "FlatSet"), ("Dictionary", "FlatDictionary"),
       ("NetworkMessage", "FlatMessage"), ("Packet", "FlatPacket"),
-    ].filter { !topLevel.contains($0.0) }.map { ($0, "DistCheckFlat.\($1)") }
+    ].filter { !topLevel.contains($0.0) }.map { "public typealias \($0) = DistCheckFlat.\($1)\n" }.joined()
   }
 }

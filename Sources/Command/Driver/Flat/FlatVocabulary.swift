@@ -90,6 +90,9 @@ struct FlatVocabulary {
     let isMember = code[index - 1] == "."
     switch word {
     case "import": return Self.modules.contains(next) ? nil : "the file imports \(next)"
+    case "NetworkMessage" where isMember, "Packet" where isMember:
+      // With its module, the name does not mean the flat counterpart.
+      return Self.modules.contains(code[index - 2]) ? "the file uses \(code[index - 2]).\(word)" : nil
     case "func" where next == "=" && code[index + 2] == "=": return "the file declares its own =="
     case "var" where next == "rawValue": return "the file declares its own rawValue, on which == depends"
     case "func" where names.overloadsWithGenerics.contains(next): return "\(next) has a generic overload"

@@ -22,7 +22,7 @@ extension SpecificationCompiler {
     ([identity, "flat failure"] + file.sources.map(\.source)).joined(separator: "\n--\n")
   }
 
-  /// - Parameter declarations: Those that any build of the file needs in this dialect.
+  /// - Parameter declarations: Those that any build of the file needs.
   func compileFlat(_ build: Build, declarations: String, in work: WorkFolder, _ diagnostics: inout String) async throws
   {
     let referenceWork = try cache.workFolder()
@@ -63,21 +63,18 @@ extension SpecificationCompiler {
   ) async throws {
     let sources = FlatSources(file)
     let texts = sources.texts
-    let main =
-      GeneratedSource.flatMain(for: file, build: build) + additions(to: build)
-      + dialect.declarations(for: texts, aliases: sources.aliases)
+    let main = GeneratedSource.flatMain(for: file, build: build) + additions(to: build) + sources.aliases
     let generated = try work.write(main, to: GeneratedSource.mainName)
     let paths = try zip(file.sources, texts).map { try work.write($1, to: $0.name) }
-    let overlay = try overlayArguments(for: texts, at: paths, in: work)
 
     let optimizer = omittedStages.contains(.inlining) ? nil : toolchain.optimizer
     let output = optimizer == nil ? work.scratch.appending(path: "flat.o").path : work.program.path
-    let flags = build.flags(in: dialect, mayOptimize: !omittedStages.contains(.optimization))
+    let flags = build.flags(forCollections: true, mayOptimize: !omittedStages.contains(.optimization))
     // Without the implicit import, the methods that return flat arrays would not be visible in the user's files.
     let imports = ["-Xfrontend", "-import-module", "-Xfrontend", "DistCheckFlat", "-suppress-warnings"]
     let result = try await run(
       toolchain.compiler,
-      flags + imports + overlay + moduleArguments(named: Self.flatModule) + [generated] + paths
+      flags + imports + moduleArguments(named: Self.flatModule) + [generated] + paths
         + ["-o", output, optimizer == nil ? "-c" : "-emit-irgen"], in: work)
     guard result.isSuccess else { throw FlatFailure(rewriting: rewriting(after: result.errors, in: paths[0])) }
 

@@ -31,7 +31,7 @@ extension CodeFacts {
   private mutating func addIdentities(_ reach: CodeReach, _ search: WalkSearch) {
     // The ordinals of the user's finite types are tested before the search, and links only divide a network.
     let entries = reach.searchedEntries.filter { entry in
-      !["Finite.", "Enumeration.", "ValueMessage.", "LayoutDescribing."].contains(where: entry.requirement.begins)
+      !["Finite.", "Enumeration.", "NetworkMessage.", "LayoutDescribing."].contains(where: entry.requirement.begins)
     }
     // The search evaluates properties just outside the state constraint too, where only the other actions lead.
     let hasConstraint = entries.contains { $0.requirement.hasSuffix(".constraint") && !$0.function.references.isEmpty }

@@ -100,13 +100,13 @@ final class CodeReach {
   private func role(of requirement: Substring, in table: CompiledCode.MethodTable) -> Role {
     let member = requirement.after(".").before("!")
     switch table.protocolName {
-    case "ValueSpecification":
+    case "Specification":
       if member == "init" || member == "initial" { return member == "init" ? .constants : .initial }
       return member == "models" ? .none : ["constraint", "mayStop"].contains(member) ? .step : .declarations
-    case "ValueVariables": return .initial
+    case "Variables": return .initial
     case "CustomStringConvertible", "CustomDebugStringConvertible", "TextOutputStreamable": return .description
     // A hash may depend on anything, because it only decides an iteration order.
-    case "Hashable", "ValueLogMapping": return .none
+    case "Hashable", "LogMapping": return .none
     // Only the user's own code calls these methods, and it names them.
     case "": return member == "deinit" ? .step : .none
     default: return code.protocols.contains(table.protocolName) ? .none : .step
@@ -114,7 +114,7 @@ final class CodeReach {
   }
 
   private static func makesModels(_ requirement: Substring) -> Bool {
-    ["ValueSpecification.models", "ValueLogMapping.specification", "ValueLogMapping.init"].contains(
+    ["Specification.models", "LogMapping.specification", "LogMapping.init"].contains(
       requirement.before("!"))
   }
 

@@ -15,7 +15,7 @@ final class CompiledCode {
     /// A requirement is written as `Sequence.makeIterator`, or as `Lease.end!getter`.
     let methods: [(requirement: Substring, function: CodeFunction)]
 
-    var isOfSpecification: Bool { protocolName == "ValueSpecification" }
+    var isOfSpecification: Bool { protocolName == "Specification" }
   }
 
   private(set) var functions: [CodeFunction] = []

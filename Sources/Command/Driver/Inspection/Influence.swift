@@ -24,7 +24,8 @@ final class Influence {
 
   init(in reach: CodeReach) {
     self.reach = reach
-    let declared = reach.tables.flatMap(\.methods).filter { $0.requirement.begins(with: "Value") }
+    let protocols: [Substring] = ["Specification", "Variables", "NetworkMessage", "Volatile", "LogMapping"]
+    let declared = reach.tables.flatMap(\.methods).filter { protocols.contains($0.requirement.before(".")) }
     entries = Set(reach.entries.map(\.function) + declared.map(\.function))
   }
 

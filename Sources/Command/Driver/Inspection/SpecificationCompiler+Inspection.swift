@@ -51,12 +51,10 @@ extension SpecificationCompiler {
   private func unoptimizedSIL() async throws -> String {
     let work = try cache.workFolder()
     let texts = file.sources.map(\.source)
-    let main = try work.write(
-      main(Build(.unoptimized)) + dialect.declarations(for: texts), to: GeneratedSource.mainName)
+    let main = try work.write(main(Build(.unoptimized)), to: GeneratedSource.mainName)
     let paths = try zip(file.sources, texts).map { try work.write($1, to: $0.name) }
-    let overlay = try overlayArguments(for: texts, at: paths, in: work)
-    let flags = Build(.unoptimized).flags(in: dialect, mayOptimize: false)
-    return try await emitSIL(flags + overlay + moduleArguments + [main] + paths, in: work)
+    let flags = Build(.unoptimized).flags(forCollections: false, mayOptimize: false)
+    return try await emitSIL(flags + moduleArguments + [main] + paths, in: work)
   }
 
   private func sil(ofModule name: String, _ arguments: [String]) async throws -> String {

@@ -154,7 +154,7 @@ final class WalkSearch {
 
   private static let plainProtocols: Set<Substring> = [
     "BitwiseCopyable", "Comparable", "Copyable", "Equatable", "Escapable", "Finite", "Hashable", "Sendable",
-    "ValueVariables",
+    "Variables",
   ]
 
   /// The members whose results are the same in every order, unless they get a closure that changes something.

@@ -4,11 +4,11 @@ import CDistCheckCommand
 
 extension HTMLPage {
   /// The style sheet of the page.
-  public static let style = String(cString: cc_report_css)
+  package static let style = String(cString: cc_report_css)
 
   /// The JavaScript class `Viewer`, which shows one trace, with its helpers. It reads `height`, the minimum height of a
   /// step in pixels, and calls `choose` when the user selects a step.
-  public static let viewer = String(cString: cc_tables_js) + String(cString: cc_viewer_js)
+  package static let viewer = String(cString: cc_tables_js) + String(cString: cc_viewer_js)
 
   static let script = viewer + String(cString: cc_report_js)
 

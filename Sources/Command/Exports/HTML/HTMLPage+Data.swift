@@ -14,7 +14,7 @@ extension HTMLPage {
 
   /// A trace as the viewer reads it. Each state is a difference from the previous one, so the size grows only with the
   /// changes.
-  public static func data(of trace: Report.Trace) -> JSON {
+  package static func data(of trace: Report.Trace) -> JSON {
     let shown = shown(trace.steps.count)
     let shownIndices = Dictionary(uniqueKeysWithValues: shown.enumerated().map { ($1, $0) })
     let diagram = SequenceDiagram(trace)

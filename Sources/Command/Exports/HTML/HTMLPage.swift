@@ -5,14 +5,14 @@ import DistCheckReporting
 ///
 /// The content is plain HTML, so the page can be printed and read without scripts. `report.js` replaces each list of steps
 /// by a viewer, which draws `HTMLPage.data`.
-public struct HTMLPage {
+package struct HTMLPage {
   let run: Run
   /// The largest number of steps that are shown. The middle of a longer execution is omitted.
   static let shownSteps = 2_000
 
-  public init(_ run: Run) { self.run = run }
+  package init(_ run: Run) { self.run = run }
 
-  public var text: String {
+  package var text: String {
     let models = run.models.indices
     let tables = PropertyMatrix.all(of: run).map(\.html)
     // With only one model, an overview would just repeat that model's section.

@@ -5,7 +5,7 @@ extension Report.Trace {
   /// A sequence diagram as text: a column for each process, with its steps and changes, and arrows for messages.
   ///
   /// - Parameter width: The width of the terminal in columns. No line is longer than this.
-  public func lanes(width: Int) -> [String] { Lanes(self, width: width).lines }
+  package func lanes(width: Int) -> [String] { Lanes(self, width: width).lines }
 
   /// Shortens a title or message by removing uninformative fields. A message keeps at least one field.
   func brief(_ text: String) -> String {

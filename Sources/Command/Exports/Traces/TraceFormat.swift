@@ -1,14 +1,14 @@
 import DistCheckReporting
 
 /// A format in which one execution can be exported.
-public enum TraceFormat: String, CaseIterable, Sendable {
+package enum TraceFormat: String, CaseIterable, Sendable {
   case text, json, itf, mermaid, plantuml, shiviz, dot, markdown, scenario
   case itfForPython = "itf-py"
 
   package var isJSON: Bool { [.json, .itf, .itfForPython].contains(self) }
 
   /// The execution as text that ends with a line feed.
-  public func text(_ exhibit: Exhibit) -> String {
+  package func text(_ exhibit: Exhibit) -> String {
     let lines: [String] =
       switch self {
       case .text: exhibit.trace.text(.plain).map { $0.visible() }

@@ -65,4 +65,4 @@ extension StopReason {
 
 /// Makes SIGINT, SIGTERM and SIGHUP stop the search instead of the process. The search then reports what it has
 /// covered.
-public func catchInterrupts() { ce_catch_interrupts() }
+package func catchInterrupts() { ce_catch_interrupts() }

@@ -32,7 +32,7 @@ package final class EvaluationLimit {
 
 /// Runs a body that evaluates a specification. Once the time limit has passed, evaluations that fail to terminate are
 /// abandoned.
-public func leavingEndlessEvaluations<Value, Failure>(
+package func leavingEndlessEvaluations<Value, Failure>(
   after limit: Duration, _ body: () throws(Failure) -> Value
 ) throws(Failure) -> Value {
   let limit = EvaluationLimit(limit)

@@ -1,6 +1,6 @@
 /// The fallacies of distributed computing (Deutsch 1994, the eighth by Gosling): assumptions that are taken for granted
 /// until they fail.
-public enum Fallacy: String, CaseIterable, Sendable {
+package enum Fallacy: String, CaseIterable, Sendable {
   case reliableNetwork = "the network is reliable"
   case zeroLatency = "latency is zero"
   case infiniteBandwidth = "bandwidth is infinite"
@@ -11,7 +11,7 @@ public enum Fallacy: String, CaseIterable, Sendable {
   case homogeneousNetwork = "the network is homogeneous"
 
   /// The kinds of faults that put this assumption to the test.
-  public var faults: [FaultKind] {
+  package var faults: [FaultKind] {
     switch self {
     case .reliableNetwork: [.loss, .duplication, .partition]
     case .zeroLatency: [.delay, .reordering, .pause]
@@ -25,7 +25,7 @@ public enum Fallacy: String, CaseIterable, Sendable {
   }
 
   /// An example of a declaration with which a specification tests the fallacy.
-  public var declaration: String {
+  package var declaration: String {
     switch self {
     case .reliableNetwork: #"Action("Lose", losing: \.network) or a service, over a .losing transport"#
     case .zeroLatency: #"Action("Pause", for: Node.self, fault: .pause) { … } then: { … }"#

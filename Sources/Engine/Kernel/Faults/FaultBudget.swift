@@ -118,20 +118,24 @@ extension FaultBudget {
 }
 
 /// A number of faults of each kind, such as the faults needed to violate a property.
-public struct FaultCount: Equatable, Sendable {
+@usableFromInline
+package struct FaultCount: Equatable, Sendable {
   /// The kinds that occur, in the order of their first action.
-  public var counts: [(kind: FaultKind, count: Int)]
+  @usableFromInline package var counts: [(kind: FaultKind, count: Int)]
 
-  public init(_ counts: [(kind: FaultKind, count: Int)]) { self.counts = counts.filter { $0.count > 0 } }
+  @usableFromInline
+  package init(_ counts: [(kind: FaultKind, count: Int)]) { self.counts = counts.filter { $0.count > 0 } }
 
-  public static func == (left: FaultCount, right: FaultCount) -> Bool {
+  @usableFromInline
+  package static func == (left: FaultCount, right: FaultCount) -> Bool {
     left.counts.elementsEqual(right.counts) { $0.kind == $1.kind && $0.count == $1.count }
   }
 }
 
 extension FaultCount: CustomStringConvertible {
   /// For example, `one crash and two losses` or `no faults`.
-  public var description: String { counts.isEmpty ? "no faults" : Self.list(counts.map { Self.text($1, of: $0) }) }
+  @usableFromInline
+  package var description: String { counts.isEmpty ? "no faults" : Self.list(counts.map { Self.text($1, of: $0) }) }
 
   fileprivate static func text(_ count: Int, of kind: FaultKind) -> String {
     "\(count == .max ? "any number of" : number(count)) \(kind.noun(plural: count != 1))"
@@ -141,7 +145,8 @@ extension FaultCount: CustomStringConvertible {
     parts.count == 1 ? parts[0] : "\(parts.dropLast().joined(separator: ", ")) and \(parts[parts.count - 1])"
   }
 
-  public static func number(_ number: Int) -> String {
+  @usableFromInline
+  package static func number(_ number: Int) -> String {
     let words = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"]
     return words.indices.contains(number) ? words[number] : "\(number)"
   }

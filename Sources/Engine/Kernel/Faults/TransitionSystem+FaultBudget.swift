@@ -9,7 +9,7 @@ extension TransitionSystem {
   ///
   /// - Complexity: One extra state for each fault count with which a state can be reached, and a few instructions per
   ///   successor.
-  public func withFaults(_ budget: FaultBudget) -> TransitionSystem {
+  package func withFaults(_ budget: FaultBudget) -> TransitionSystem {
     let kinds = faultKinds
     if kinds.isEmpty { return self }
     let limits = FaultLimits(kinds, budget)
@@ -51,15 +51,15 @@ extension TransitionSystem {
   }
 
   /// The kinds of faults that the system has, in the order of their first action.
-  public var faultKinds: [FaultKind] { actions.compactMap(\.fault).withoutRepetitions }
+  package var faultKinds: [FaultKind] { actions.compactMap(\.fault).withoutRepetitions }
 }
 
 /// Enforces a fault budget in one system, and records the kinds of faults that it has refused.
 ///
 /// The counters follow the state, one byte each. There is one for each kind that has a limit, and one for the total.
-public final class FaultLimits: @unchecked Sendable {
-  public let budget: FaultBudget
-  public let kinds: [FaultKind]
+package final class FaultLimits: @unchecked Sendable {
+  package let budget: FaultBudget
+  package let kinds: [FaultKind]
   /// The limit of each counter.
   package let counters: [Int]
   /// The offset of each kind's counter. A kind has no counter if the budget allows none or any number of its faults.
@@ -88,7 +88,7 @@ public final class FaultLimits: @unchecked Sendable {
   deinit { refusals.deallocate() }
 
   /// The kinds of faults that the budget has prevented at least once.
-  public var refusedKinds: [FaultKind] {
+  package var refusedKinds: [FaultKind] {
     kinds.indices.filter(isRefused).map { kinds[$0] }
   }
 

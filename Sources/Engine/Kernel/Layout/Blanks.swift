@@ -15,9 +15,10 @@ import DistCheckRuntime
 ///
 /// The memory of a `Blanks` is never released. There is one for each element type, and one for each system.
 @frozen
-public struct Blanks: @unchecked Sendable {
+@usableFromInline
+package struct Blanks: @unchecked Sendable {
   /// The address of the `ce_blank_program`, which is the first field of the private `Form`.
-  public let address: UnsafeRawPointer
+  @usableFromInline package let address: UnsafeRawPointer
   @inlinable var program: UnsafePointer<ce_blank_program> { address.assumingMemoryBound(to: ce_blank_program.self) }
   private var form: UnsafeMutablePointer<Form> {
     UnsafeMutableRawPointer(mutating: address).assumingMemoryBound(to: Form.self)
@@ -33,7 +34,8 @@ public struct Blanks: @unchecked Sendable {
     var isPadded: Bool
   }
 
-  public init(_ layout: Layout) {
+  @usableFromInline
+  package init(_ layout: Layout) {
     let compiler = ClearingCompiler(layout)
     let occupied = layout.occupiedBits
     // If no single byte distinguishes the cases of an enum, the enum is cleared through the Swift runtime.
@@ -52,19 +54,20 @@ public struct Blanks: @unchecked Sendable {
 
   /// Refers to an existing `Blanks` by its ``address``.
   @inlinable
-  public init(at address: UnsafeRawPointer) { self.address = address }
+  package init(at address: UnsafeRawPointer) { self.address = address }
 
   /// Whether some byte is meaningless in every value, so that comparisons have to ignore it.
-  public var isPadded: Bool { form.pointee.isPadded }
+  @usableFromInline package var isPadded: Bool { form.pointee.isPadded }
 
   /// Whether the type has neither padding nor unused payload bytes.
-  public var isEmpty: Bool { clearsNothing && !isPadded }
+  @usableFromInline package var isEmpty: Bool { clearsNothing && !isPadded }
 
   @inlinable var clearsNothing: Bool { program.pointee.count == 0 }
 
   /// Zeroes the unused payload bytes of the enums in a value. The time is proportional to the number of enums with
   /// payloads. Nothing is allocated, except for enums whose cases no single byte distinguishes.
-  public func clear(_ value: UnsafeMutableRawPointer) {
+  @usableFromInline
+  package func clear(_ value: UnsafeMutableRawPointer) {
     ce_clear_blanks(&form.pointee.program, value.assumingMemoryBound(to: UInt8.self))
   }
 
@@ -76,11 +79,13 @@ public struct Blanks: @unchecked Sendable {
   // MARK: Comparison
 
   /// For each byte of a value, the bits that can be significant.
-  public var mask: [UInt8] { Array(UnsafeBufferPointer(start: form.pointee.mask, count: form.pointee.size)) }
+  @usableFromInline
+  package var mask: [UInt8] { Array(UnsafeBufferPointer(start: form.pointee.mask, count: form.pointee.size)) }
 
   /// Compares two cleared values byte by byte. The result is negative if the left one comes first. Values of at most
   /// eight bytes are compared as little-endian integers, as in the containers.
-  public func compare(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Int {
+  @usableFromInline
+  package func compare(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Int {
     let size = form.pointee.size
     let mask = form.pointee.mask
     if size <= 8 {
@@ -113,7 +118,8 @@ public struct Blanks: @unchecked Sendable {
   }
 
   /// Clears a value completely, including its padding. Equal values then have equal bytes.
-  public func clearAll(_ value: UnsafeMutableRawPointer) {
+  @usableFromInline
+  package func clearAll(_ value: UnsafeMutableRawPointer) {
     if !clearsNothing { clear(value) }
     let mask = form.pointee.mask
     let size = form.pointee.size

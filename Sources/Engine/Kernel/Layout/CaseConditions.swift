@@ -29,7 +29,7 @@ struct CaseConditions {
 
 extension Layout.Enumeration {
   /// For each case and byte, the bits that identify the case. `size` is the size of the enum's values.
-  public func tagBits(size: Int) -> [[UInt8]] { CaseConditions(self, size: size).tagBits }
+  package func tagBits(size: Int) -> [[UInt8]] { CaseConditions(self, size: size).tagBits }
 }
 
 /// Sample values of all cases of an enum, with random bits in their payloads and everywhere else outside the tag.

@@ -2,41 +2,47 @@ extension Layout {
   /// A kind of identity, such as servers or keys. A symmetry permutes the identities of one kind.
   ///
   /// Two kinds are the same when their Swift types and their sizes are.
-  public struct IdentityKind: Hashable {
-    public var name: String
+  @usableFromInline
+  package struct IdentityKind: Hashable {
+    @usableFromInline package var name: String
     /// The number of identities.
-    public var count: Int
+    @usableFromInline package var count: Int
     /// The identifier of the Swift type.
-    public let type: ObjectIdentifier
+    @usableFromInline package let type: ObjectIdentifier
     /// The prefix of identity names, such as `n` in `n0`. If two kinds share a prefix, it is replaced with a longer
     /// one. Nil for a kind whose names are never changed in this way.
     package var prefix: String?
 
-    public init(name: String, count: Int, type: Any.Type) {
+    @usableFromInline
+    package init(name: String, count: Int, type: Any.Type) {
       self.name = name
       self.count = count
       self.type = ObjectIdentifier(type)
     }
 
-    public static func == (left: Self, right: Self) -> Bool { left.type == right.type && left.count == right.count }
+    @usableFromInline
+    package static func == (left: Self, right: Self) -> Bool { left.type == right.type && left.count == right.count }
 
-    public func hash(into hasher: inout Hasher) {
+    @usableFromInline
+    package func hash(into hasher: inout Hasher) {
       hasher.combine(type)
       hasher.combine(count)
     }
   }
 
   /// A finite type whose values serve as indices: the elements of a subset, the keys of a map.
-  public final class Domain {
-    public let layout: Layout
+  @usableFromInline
+  package final class Domain {
+    @usableFromInline package let layout: Layout
     /// The number of values.
-    public let count: Int
+    @usableFromInline package let count: Int
     /// Writes the value that has the given ordinal.
-    public let write: (_ ordinal: Int, UnsafeMutableRawPointer) -> Void
+    @usableFromInline package let write: (_ ordinal: Int, UnsafeMutableRawPointer) -> Void
     /// The ordinal of a value.
-    public let ordinal: (UnsafeRawPointer) -> Int
+    @usableFromInline package let ordinal: (UnsafeRawPointer) -> Int
 
-    public init(
+    @usableFromInline
+    package init(
       layout: Layout, count: Int, write: @escaping (Int, UnsafeMutableRawPointer) -> Void,
       ordinal: @escaping (UnsafeRawPointer) -> Int
     ) {
@@ -49,12 +55,13 @@ extension Layout {
 
   /// Describes the order of messages in a first-in, first-out network: grouped by link, and on each link in the order
   /// of sending. Other networks sort their messages by their bytes.
-  public final class Links {
+  @usableFromInline
+  package final class Links {
     /// Whether the network whose list of messages is at this address keeps their order.
-    public let keepsOrder: (UnsafeRawPointer) -> Bool
+    @usableFromInline package let keepsOrder: (UnsafeRawPointer) -> Bool
     /// The `link` property of the message at an address. All messages that do not declare it have the same value, and
     /// their senders and receivers decide which of them keep their order.
-    public let link: (UnsafeRawPointer) -> Int
+    @usableFromInline package let link: (UnsafeRawPointer) -> Int
     /// Returns the order of the senders and receivers, or nil if no message has either.
     package let addressOrder: () -> AddressOrder?
     /// Whether the type of the messages declares `link`, which takes precedence over their addresses.
@@ -66,8 +73,10 @@ extension Layout {
     @inlinable @inline(__always)
     package static var byAddress: Int { Int(Int32.min) }
 
-    public convenience init(keepsOrder: @escaping (UnsafeRawPointer) -> Bool, link: @escaping (UnsafeRawPointer) -> Int)
-    {
+    @usableFromInline
+    package convenience init(
+      keepsOrder: @escaping (UnsafeRawPointer) -> Bool, link: @escaping (UnsafeRawPointer) -> Int
+    ) {
       self.init(keepsOrder: keepsOrder, link: link, addressOrder: { nil }, declaresLink: { true }, messageType: nil)
     }
 

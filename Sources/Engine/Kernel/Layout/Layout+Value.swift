@@ -1,6 +1,7 @@
 extension Layout {
   /// Reads the value at an address.
-  public func value(at address: UnsafeRawPointer) -> Value {
+  @usableFromInline
+  package func value(at address: UnsafeRawPointer) -> Value {
     if let pooled { return pooled.value(at: address) }
 
     return switch kind {

@@ -2,23 +2,24 @@
 /// from this description.
 public struct Layout {
   /// The name of the type as the specification writes it.
-  public var typeName: String
+  @usableFromInline package var typeName: String
   /// The size of a value in bytes, without trailing padding.
-  public var size: Int
+  @usableFromInline package var size: Int
   /// The distance in bytes from one value to the next in memory.
-  public var stride: Int
-  public var kind: Kind
+  @usableFromInline package var stride: Int
+  @usableFromInline package var kind: Kind
   /// For an identity, its kind. The value of an identity is a one-byte `ordinal`.
-  public var identity: IdentityKind?
+  @usableFromInline package var identity: IdentityKind?
   /// The element type of a subset, or the key type of a map. Nil if the keys are just positions.
-  public var domain: Domain?
+  @usableFromInline package var domain: Domain?
   /// The text with which reports explain an empty value, such as "no order of the operations explains the responses".
-  public var emptyMeans: String?
+  @usableFromInline package var emptyMeans: String?
   package var feature: Feature?
   /// Whether the type is declared in a module that the specification imports from its package.
   package var isImported: Bool = false
 
-  public indirect enum Kind {
+  @usableFromInline
+  package indirect enum Kind {
     case integer(isSigned: Bool)
     /// An ordinal, stored as an unsigned integer of the layout's size. The array has the value for each ordinal.
     case ordinal([Value])
@@ -36,38 +37,44 @@ public struct Layout {
     case hidden(Field, behind: Field)
   }
 
-  public struct Field {
-    public var name: String
-    public var offset: Int
-    public var layout: Layout
-    public init(name: String, offset: Int, layout: Layout) {
+  @usableFromInline
+  package struct Field {
+    @usableFromInline package var name: String
+    @usableFromInline package var offset: Int
+    @usableFromInline package var layout: Layout
+    @usableFromInline
+    package init(name: String, offset: Int, layout: Layout) {
       self.name = name
       self.offset = offset
       self.layout = layout
     }
   }
 
-  public struct Enumeration {
-    public var cases: [Case]
+  @usableFromInline
+  package struct Enumeration {
+    @usableFromInline package var cases: [Case]
     /// Returns the case of a value.
-    public var tag: (UnsafeRawPointer) -> Int
+    @usableFromInline package var tag: (UnsafeRawPointer) -> Int
     /// Overwrites a value with its payload, at offset 0. The memory holds no valid value until `inject` is called.
-    public var project: (UnsafeMutableRawPointer) -> Void
+    @usableFromInline package var project: (UnsafeMutableRawPointer) -> Void
     /// Turns a payload at offset 0 into a value of the given case.
-    public var inject: (UnsafeMutableRawPointer, Int) -> Void
+    @usableFromInline package var inject: (UnsafeMutableRawPointer, Int) -> Void
     /// Whether values are shown as `nil` or as the bare payload.
-    public var isOptional: Bool
+    @usableFromInline package var isOptional: Bool
 
-    public struct Case {
-      public var name: String
-      public var payload: Layout?
-      public init(name: String, payload: Layout?) {
+    @usableFromInline
+    package struct Case {
+      @usableFromInline package var name: String
+      @usableFromInline package var payload: Layout?
+      @usableFromInline
+      package init(name: String, payload: Layout?) {
         self.name = name
         self.payload = payload
       }
     }
 
-    public init(
+    @usableFromInline
+    package init(
       cases: [Case], isOptional: Bool, tag: @escaping (UnsafeRawPointer) -> Int,
       project: @escaping (UnsafeMutableRawPointer) -> Void, inject: @escaping (UnsafeMutableRawPointer, Int) -> Void
     ) {
@@ -79,18 +86,19 @@ public struct Layout {
     }
   }
 
-  public struct List {
-    public var capacity: Int
+  @usableFromInline
+  package struct List {
+    @usableFromInline package var capacity: Int
     /// The offset of the two-byte count.
-    public var countOffset: Int
-    public var elementsOffset: Int
-    public var element: Layout
+    @usableFromInline package var countOffset: Int
+    @usableFromInline package var elementsOffset: Int
+    @usableFromInline package var element: Layout
     /// Whether the order of the elements is significant, and not merely canonical.
-    public var isOrdered: Bool
+    @usableFromInline package var isOrdered: Bool
     /// For a network, describes which messages keep their order. Other unordered lists are sorted by their bytes.
-    public var links: Links?
+    @usableFromInline package var links: Links?
     /// Whether the elements at two addresses are equal by `==`. Nil if their type has no `==`.
-    public var areEqual: ((UnsafeRawPointer, UnsafeRawPointer) -> Bool)?
+    @usableFromInline package var areEqual: ((UnsafeRawPointer, UnsafeRawPointer) -> Bool)?
     /// Whether copying can put garbage into the unused payload bytes of the slots. Other lists clear those bytes once,
     /// on insertion.
     package var needsClearing = false
@@ -98,7 +106,8 @@ public struct Layout {
     package var firstIndex = 0
     package var isSet: (UnsafeRawPointer) -> Bool = { _ in false }
 
-    public init(
+    @usableFromInline
+    package init(
       capacity: Int, countOffset: Int, elementsOffset: Int, element: Layout, isOrdered: Bool, links: Links? = nil,
       areEqual: ((UnsafeRawPointer, UnsafeRawPointer) -> Bool)? = nil
     ) {
@@ -112,7 +121,8 @@ public struct Layout {
     }
   }
 
-  public init(
+  @usableFromInline
+  package init(
     typeName: String, size: Int, stride: Int, kind: Kind, identity: IdentityKind? = nil, domain: Domain? = nil,
     emptyMeans: String? = nil
   ) {
@@ -126,7 +136,7 @@ public struct Layout {
   }
 
   /// The number of 64-bit words that hold a value.
-  @inlinable public var words: Int { max(1, (size + 7) / 8) }
+  @inlinable package var words: Int { max(1, (size + 7) / 8) }
 
   /// The fields of a record or a packet, or both fields of a `hidden` layout. Empty for all other kinds.
   package var storedFields: [Field] {

@@ -1,7 +1,9 @@
 /// Options that control how a search runs. They affect its cost but not its findings, unless the search is lossy.
-public struct SearchOptions: Equatable, Sendable {
+@usableFromInline
+package struct SearchOptions: Equatable, Sendable {
   /// The order in which states are explored.
-  public enum Strategy: String, CaseIterable, Sendable {
+  @usableFromInline
+  package enum Strategy: String, CaseIterable, Sendable {
     /// Explores level by level, using all threads. Counterexamples are as short as possible.
     case breadthFirst = "breadth-first"
     /// Follows each path to its end or to the depth limit. Counterexamples are found early, but are long.
@@ -12,7 +14,8 @@ public struct SearchOptions: Equatable, Sendable {
   }
 
   /// How visited states are stored.
-  public enum Storage: String, CaseIterable, Sendable {
+  @usableFromInline
+  package enum Storage: String, CaseIterable, Sendable {
     /// Uses `compact` for states of up to 56 bits, and `full` for states of 57 to 64 bits. Larger states use `compact`
     /// for as long as that takes less memory, and `full` after that.
     case automatic = "auto"
@@ -26,7 +29,8 @@ public struct SearchOptions: Equatable, Sendable {
   }
 
   /// Lossy ways to store states. They can mistake a new state for a visited one, and so miss states.
-  public enum Lossy: Equatable, Sendable {
+  @usableFromInline
+  package enum Lossy: Equatable, Sendable {
     /// Stores a hash of each state. `bits` is the length of the hash, from 8 to 32.
     case hashCompaction(bits: Int)
     /// Sets three bits for each state in an array of the given size. If `bytes` is nil, the size is 256 MB, or a
@@ -34,26 +38,27 @@ public struct SearchOptions: Equatable, Sendable {
     case bitstate(bytes: Int?)
   }
 
-  public var strategy = Strategy.breadthFirst
+  @usableFromInline package var strategy = Strategy.breadthFirst
   /// The number of threads, or nil for one per processor that this process may use. A depth-first search always uses
   /// one thread.
-  public var threads: Int?
+  @usableFromInline package var threads: Int?
   /// How visited states are stored. A depth-first search ignores this option.
-  public var storage = Storage.automatic
+  @usableFromInline package var storage = Storage.automatic
   /// The lossy way to store states, or nil for an exact search. If this is set, `storage` is ignored.
-  public var lossy: Lossy?
+  @usableFromInline package var lossy: Lossy?
   /// The seed of the hash functions in a lossy search. A different seed misses different states.
-  public var hashSeed: UInt64 = 0
+  package var hashSeed: UInt64 = 0
 
   /// The capacities of the parts of the store. Only tests change them.
-  public var thresholds = StorageThresholds()
+  @usableFromInline package var thresholds = StorageThresholds()
 
   /// The folder for states that do not fit in memory. If this is nil, the search stops when memory is full.
-  public var spillFolder: String?
+  @usableFromInline package var spillFolder: String?
   /// Where and how often to write checkpoints, or nil to write none.
-  public var checkpoint: CheckpointOptions?
+  @usableFromInline package var checkpoint: CheckpointOptions?
 
-  public init(
+  @usableFromInline
+  package init(
     strategy: Strategy = .breadthFirst, threads: Int? = nil, storage: Storage = .automatic, lossy: Lossy? = nil,
     spillFolder: String? = nil,
     checkpoint: CheckpointOptions? = nil
@@ -67,24 +72,24 @@ public struct SearchOptions: Equatable, Sendable {
   }
 
   /// Whether to run the self-check, which evaluates everything twice and checks the bytes of every state.
-  public var checksItself = false
+  package var checksItself = false
   /// Whether to compute checksums of all steps, for comparison with another version of the specification. The
   /// self-check always computes them.
-  public var sumsSteps = false
+  package var sumsSteps = false
 
   /// Whether to check temporal properties; if not, they stay inconclusive.
-  public var checksLiveness = true
+  @usableFromInline package var checksLiveness = true
   /// Whether to check temporal properties periodically during the search, and stop at the first violation. If false,
   /// they are checked only after all states have been explored.
-  public var looksAtLivenessOnTheWay = true
+  package var looksAtLivenessOnTheWay = true
 
   /// Whether to work out, regardless of the cost, which fairness assumptions are needed for each temporal property to
   /// hold. This is always done when it is cheap.
-  public var explains = false
+  package var explains = false
 
   /// Whether to find the most readable of all shortest counterexamples (see `Simplicity`). This takes about as long as
   /// the search itself. It needs a breadth-first search that is neither lossy nor reduced.
-  public var minimizes = false
+  package var minimizes = false
   /// The maximum number of states per level that minimisation compares. If a level has more, the choice may not be the
   /// best.
   package var comparedStates = 20_000

@@ -2,11 +2,11 @@
 /// object, or a large value of a protocol type.
 ///
 /// Allocations do not change any verdict, but can take most of the time.
-public struct Allocation: Equatable, Sendable {
+package struct Allocation: Equatable, Sendable {
   /// The name of the part, such as `action RMPrepare` or `property "consistent"`.
-  public var place: String
+  package var place: String
   /// Code addresses, innermost first, as in `EvaluationError`.
-  public var frames: [UInt64]
+  package var frames: [UInt64]
 
   package init(place: String, frames: [UInt64]) {
     self.place = place

@@ -29,7 +29,7 @@ public struct CheckResult {
     public var temporal: Temporal?
     /// For a violated refinement, the last step as the abstract specification sees it. That specification does not
     /// allow the step.
-    public var image: Refinement.Image?
+    @usableFromInline package var image: Refinement.Image?
     /// A counterexample or, for a `sometimes` property whose witness was requested, a path to a state in which it is
     /// true. For a property that is inconclusive because of the state constraint, a path that leaves it.
     /// The path is as short as possible, unless the search was depth-first or lossy.
@@ -66,11 +66,12 @@ public struct CheckResult {
     }
   }
 
-  public struct Checkpoint {
+  @usableFromInline
+  package struct Checkpoint {
     /// Whether there is a checkpoint to resume from.
-    public var isWritten: Bool
+    @usableFromInline package var isWritten: Bool
     /// The error that prevented the last checkpoint from being written, if any.
-    public var failure: FileError?
+    @usableFromInline package var failure: FileError?
 
     package init(isWritten: Bool, failure: FileError? = nil) {
       self.isWritten = isWritten
@@ -110,10 +111,10 @@ public struct CheckResult {
     }
   }
 
-  public var strategy: SearchOptions.Strategy = .breadthFirst
+  @usableFromInline package var strategy: SearchOptions.Strategy = .breadthFirst
   /// For each depth, the checksums of everything evaluated up to that depth. They are used to compare builds or
   /// versions, and are computed only in the self-check or with `sumsSteps`.
-  public var sums: [[UInt64]] = []
+  package var sums: [[UInt64]] = []
   /// Whether only one state of each orbit was explored. Counts of states are then numbers of orbits.
   public var isSymmetric: Bool = false
   /// Whether the search used partial-order reduction (`--reduce`).
@@ -139,22 +140,20 @@ public struct CheckResult {
   /// The memory that the search was using for states when it ended, in bytes.
   public var searchMemory: Int = 0
   /// For a lossy search: how states were stored, and how many were probably omitted.
-  public var loss: Loss?
+  @usableFromInline package var loss: Loss?
   /// The number of bytes that were spilled to disk.
-  public var spilledBytes: Int = 0
+  package var spilledBytes: Int = 0
   /// Why the disk could not be used, if that stopped the search.
-  public var diskFailure: FileError?
+  package var diskFailure: FileError?
   /// The status of the checkpoint, or nil if checkpoints were not enabled.
-  public var checkpoint: Checkpoint?
+  @usableFromInline package var checkpoint: Checkpoint?
   /// The number of threads that took part.
   public var threads: Int = 1
   /// Statistics on thread contention, or nil for a single-threaded search.
-  public var contention: Contention?
+  package var contention: Contention?
   /// The statistics of each rank in a distributed search. Empty otherwise.
-  public var ranks: [RankStatistics] = []
+  package var ranks: [RankStatistics] = []
   package var facts: SearchFacts = SearchFacts()
-  /// Always 0. It remains so that programs written for releases up to 0.4.3 compile.
-  public var sievedStates: Int = 0
   /// The number of bits of a state that can differ between states.
   public var stateBits: Int = 0
   public var constants: [(name: String, value: Value)]
@@ -162,7 +161,7 @@ public struct CheckResult {
   public var actions: [Action] = []
   public var fault: Fault?
   /// How many faults were allowed, and the fewest that cause a violation. Nil if there was no fault budget.
-  public var faults: FaultFindings?
+  @usableFromInline package var faults: FaultFindings?
   /// The evaluation that was abandoned because it was still running when the search was stopped, such as `action Up` or
   /// `property "calm"`.
   public var unfinished: String?
@@ -184,7 +183,7 @@ public struct CheckResult {
   /// Whether `fault` says why the model cannot be searched with any number of messages.
   package var isRefused: Bool = false
   /// Whether `fault` is a bug in distcheck, and not an error in the specification.
-  public var isEngineFault = false
+  package var isEngineFault = false
 
   /// Whether every reachable state was explored, and every property that the search was asked to check holds.
   public var holds: Bool { verdict == .holds }

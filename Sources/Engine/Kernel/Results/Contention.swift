@@ -1,13 +1,13 @@
 /// How much the threads of a search held each other up. After resuming from a checkpoint, only the resumed part counts.
-public struct Contention: Equatable, Sendable {
+package struct Contention: Equatable, Sendable {
   /// The number of times that all threads were synchronised, either to explore a level or to reorganise the store.
-  public var meetings: Int
+  package var meetings: Int
   /// The time in which threads had no work, added up over all of them.
-  public var idleSeconds: Double
+  package var idleSeconds: Double
   /// The time in which one thread worked alone. More threads do not shorten it.
-  public var serialSeconds: Double
+  package var serialSeconds: Double
   /// How often a thread tried to write to a table slot and found it already taken.
-  public var lostExchanges: Int
+  package var lostExchanges: Int
 
   package init(meetings: Int, idleSeconds: Double, serialSeconds: Double, lostExchanges: Int) {
     self.meetings = meetings

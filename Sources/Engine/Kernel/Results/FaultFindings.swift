@@ -1,15 +1,17 @@
 /// The fault budget of a search, and the fewest faults that break a property.
-public struct FaultFindings: Equatable, Sendable {
-  public var budget: FaultBudget
+@usableFromInline
+package struct FaultFindings: Equatable, Sendable {
+  @usableFromInline package var budget: FaultBudget
   /// Whether the budget prevented any fault. If it did not, the verdict holds for any number of faults.
-  public var isLimited: Bool
+  @usableFromInline package var isLimited: Bool
   /// The minimal combinations of faults that violate a property: with one fault fewer of any kind, nothing is violated.
   /// Nil if the search did not look for them.
-  public var fewest: [FaultCount]?
+  @usableFromInline package var fewest: [FaultCount]?
   /// The kinds of faults that can occur at all.
-  public var occurring: [FaultKind]
+  @usableFromInline package var occurring: [FaultKind]
 
-  public init(budget: FaultBudget, isLimited: Bool, fewest: [FaultCount]? = nil, occurring: [FaultKind] = []) {
+  @usableFromInline
+  package init(budget: FaultBudget, isLimited: Bool, fewest: [FaultCount]? = nil, occurring: [FaultKind] = []) {
     self.budget = budget
     self.isLimited = isLimited
     self.fewest = fewest

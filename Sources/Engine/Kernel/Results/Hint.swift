@@ -1,6 +1,6 @@
 /// The smallest change to a log that would make trace validation accept a rejected line.
-public struct Hint: Equatable {
-  public enum Kind: Equatable {
+package struct Hint: Equatable {
+  package enum Kind: Equatable {
     /// Leave out the line.
     case withoutLine
     /// Swap the line with the next one.
@@ -14,9 +14,9 @@ public struct Hint: Equatable {
     /// Take the same action with different arguments.
     case otherArguments(step: String)
   }
-  public var kind: Kind
+  package var kind: Kind
   /// The number of lines that would then be accepted, starting with the rejected one.
-  public var lines: Int
+  package var lines: Int
   /// Whether the field of `otherField` is an open parameter, for which the specification has no particular value.
   package var isAboutParameter: Bool = false
 

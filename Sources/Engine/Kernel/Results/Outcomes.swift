@@ -2,15 +2,15 @@
 /// valence of a configuration, for any number of outcomes.
 ///
 /// A choice is *open* in a state from which at least two of the goals can be reached.
-public struct Outcomes {
-  public struct Goal {
-    public var name: String
+package struct Outcomes {
+  package struct Goal {
+    package var name: String
     /// The number of states on a shortest path to the goal, or nil if it is unreachable.
-    public var depth: Int?
+    package var depth: Int?
     /// The messages that are sent on the way to the goal. Nil if the state has no network, or the goal is unreachable.
-    public var cost: MessageCost?
+    package var cost: MessageCost?
 
-    public init(name: String, depth: Int?, cost: MessageCost?) {
+    package init(name: String, depth: Int?, cost: MessageCost?) {
       self.name = name
       self.depth = depth
       self.cost = cost
@@ -18,12 +18,12 @@ public struct Outcomes {
   }
 
   /// The states from which exactly these goals can be reached.
-  public struct Valence {
-    public var goals: [String]
-    public var states: Int
-    public var initialStates: Int
+  package struct Valence {
+    package var goals: [String]
+    package var states: Int
+    package var initialStates: Int
 
-    public init(goals: [String], states: Int, initialStates: Int) {
+    package init(goals: [String], states: Int, initialStates: Int) {
       self.goals = goals
       self.states = states
       self.initialStates = initialStates
@@ -31,35 +31,35 @@ public struct Outcomes {
   }
 
   /// How many of an action's steps reduce the number of reachable outcomes.
-  public struct Decision {
-    public var action: String
-    public var decides: Int
-    public var steps: Int
+  package struct Decision {
+    package var action: String
+    package var decides: Int
+    package var steps: Int
 
-    public init(action: String, decides: Int, steps: Int) {
+    package init(action: String, decides: Int, steps: Int) {
       self.action = action
       self.decides = decides
       self.steps = steps
     }
   }
 
-  public var states: Int
+  package var states: Int
   /// The number of states outside the state constraint. Their successors are unknown, so every outcome counts as
   /// possible there.
-  public var statesOutsideConstraint: Int
-  public var transitions: Int
-  public var goals: [Goal]
+  package var statesOutsideConstraint: Int
+  package var transitions: Int
+  package var goals: [Goal]
   /// The valences, starting with those that have the most outcomes.
-  public var valences: [Valence]
-  public var decisions: [Decision]
+  package var valences: [Valence]
+  package var decisions: [Decision]
   /// Statistics for lemma 3 of Fischer, Lynch and Paterson. `pairs` counts the enabled steps in undecided states.
   /// `open` counts those steps that can be delayed so that the outcome is still undecided after them. Nil if there are
   /// too many to examine.
-  public var postponable: (pairs: Int, open: Int)?
+  package var postponable: (pairs: Int, open: Int)?
   /// A fair behaviour in which the outcome is never decided.
-  public var undecided: Trace?
+  package var undecided: Trace?
 
-  public init(
+  package init(
     states: Int, statesOutsideConstraint: Int, transitions: Int, goals: [Goal], valences: [Valence],
     decisions: [Decision],
     postponable: (pairs: Int, open: Int)?, undecided: Trace?
@@ -76,7 +76,7 @@ public struct Outcomes {
 }
 
 /// The reason why the outcomes could not be determined.
-public enum OutcomesFailure: Error {
+package enum OutcomesFailure: Error {
   case noGoals, tooManyGoals, tooManyStates, stopped
   case noSuchGoal(String, others: [String])
   case fault(EvaluationError)

@@ -1,14 +1,14 @@
 /// The counters of one rank of a distributed search. The names are those of the JSON report.
-public struct RankStatistics: Codable, Equatable, Sendable {
+package struct RankStatistics: Codable, Equatable, Sendable {
   /// The number of distinct states that the rank owns.
-  public var states: Int
-  public var bytesSent: Int
+  package var states: Int
+  package var bytesSent: Int
   /// The time spent waiting for other ranks to finish a level or to accept more states.
-  public var secondsWaited: Double
-  public var peakMemoryBytes: Int
-  public var threads: Int
+  package var secondsWaited: Double
+  package var peakMemoryBytes: Int
+  package var threads: Int
   /// The largest number of batches from other ranks that were waiting to be stored at one time.
-  public var mostBatchesWaiting: Int
+  package var mostBatchesWaiting: Int
 
   package init(
     states: Int, bytesSent: Int, secondsWaited: Double, peakMemoryBytes: Int, threads: Int, mostBatchesWaiting: Int

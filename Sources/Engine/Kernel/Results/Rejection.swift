@@ -1,17 +1,17 @@
 /// An explanation, for the user, of why a line of a log was rejected.
-public struct Rejection {
+package struct Rejection {
   /// The number of states that the specification could be in before the line. Only the first few of these states are
   /// examined for `candidates`.
-  public var stateCount: Int
-  public var candidates: [Candidate]
+  package var stateCount: Int
+  package var candidates: [Candidate]
   /// Whether there are more candidates than are shown.
-  public var isCut: Bool
+  package var isCut: Bool
   /// The steps that are allowed instead, such as `RMPrepare(2)`, with the actor's steps first. `furtherAllowed` counts
   /// those not listed.
-  public var allowed: [String]
-  public var furtherAllowed: Int
+  package var allowed: [String]
+  package var furtherAllowed: Int
   /// The last steps of a behaviour that fits the log so far. If the line has an actor, these are the actor's steps.
-  public var recent: [Step]
+  package var recent: [Step]
 
   package init(
     stateCount: Int, candidates: [Candidate], isCut: Bool, allowed: [String], furtherAllowed: Int, recent: [Step]
@@ -25,13 +25,13 @@ public struct Rejection {
   }
 
   /// A step that the line may stand for, and the reason why it does not fit.
-  public struct Candidate: Equatable {
+  package struct Candidate: Equatable {
     /// The step's title, such as `RMPrepare(2)`. The arguments are omitted if they are unknown.
-    public var title: String
-    public var reason: Reason
-    public var location: SourceLocation?
+    package var title: String
+    package var reason: Reason
+    package var location: SourceLocation?
     /// The number of examined states in which this reason applies.
-    public var states = 1
+    package var states = 1
     /// If there is no instance with the logged arguments, sentences that say which argument is to blame.
     package var details: [String] = []
 
@@ -42,7 +42,7 @@ public struct Rejection {
     }
   }
 
-  public enum Reason: Equatable {
+  package enum Reason: Equatable {
     /// The step's guard is false.
     case notEnabled
     /// The step's parameter has no possible value, for example because there is no message.
@@ -52,10 +52,10 @@ public struct Rejection {
     case fault(String)
   }
 
-  public struct Step: Equatable {
-    public var line: Int
-    public var title: String
-    public var isHidden: Bool
+  package struct Step: Equatable {
+    package var line: Int
+    package var title: String
+    package var isHidden: Bool
 
     package init(line: Int, title: String, isHidden: Bool) {
       self.line = line

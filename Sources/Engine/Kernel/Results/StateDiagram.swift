@@ -1,16 +1,16 @@
 /// The reachable states of a small system, prepared for drawing. A node is either a group of states that agree on
 /// chosen fields, or an action. In the second case, edges show which actions each action enables and disables.
-public struct StateDiagram {
-  public struct Node {
+package struct StateDiagram {
+  package struct Node {
     /// The name of the action, or an empty string if the node stands for states.
-    public var name = ""
+    package var name = ""
     /// The values that the states have in common, each as a path and a text, such as `role[n0]` and `leader`.
-    public var parts: [(path: String, text: String)] = []
+    package var parts: [(path: String, text: String)] = []
     /// The number of states that the node stands for.
-    public var states: Int
-    public var isInitial: Bool
+    package var states: Int
+    package var isInitial: Bool
     /// Whether one of the node's states is a deadlock: nothing is enabled, but the system may not stop there.
-    public var isDeadlock: Bool = false
+    package var isDeadlock: Bool = false
     /// The invariants that are false in one of the node's states.
     package var violated: [String] = []
 
@@ -22,13 +22,13 @@ public struct StateDiagram {
     }
   }
 
-  public struct Edge: Hashable {
-    public enum Kind: String { case step, enables, disables }
-    public var from: Int
-    public var to: Int
+  package struct Edge: Hashable {
+    package enum Kind: String { case step, enables, disables }
+    package var from: Int
+    package var to: Int
     /// For a step, the name of its action.
-    public var text: String
-    public var kind: Kind
+    package var text: String
+    package var kind: Kind
     /// The step properties that these transitions violate.
     package var violated: [String] = []
 
@@ -40,13 +40,13 @@ public struct StateDiagram {
     }
   }
 
-  public var nodes: [Node] = []
+  package var nodes: [Node] = []
   /// The edges, each with the number of transitions that it stands for.
-  public var edges: [(edge: Edge, count: Int)] = []
+  package var edges: [(edge: Edge, count: Int)] = []
   /// The number of states in the whole graph.
-  public var states = 0
+  package var states = 0
 
-  public enum Obstacle: Error {
+  package enum Obstacle: Error {
     case tooManyStates, stopped
     case noSuchField(String, [String])
     case fault(EvaluationError)

@@ -3,18 +3,19 @@
 /// The engine allocates the buffer, and the compiled specification appends states to it. Exploring states therefore
 /// allocates no memory.
 @frozen
-public struct SuccessorBuffer {
+@usableFromInline
+package struct SuccessorBuffer {
   /// Where the next successor goes: `stride` bytes, aligned for any state.
-  public var next: UnsafeMutableRawPointer
+  @usableFromInline package var next: UnsafeMutableRawPointer
   /// The number of further successors that fit.
-  public var room: Int
+  @usableFromInline package var room: Int
   /// The distance in bytes from one successor to the next.
-  public let stride: Int
+  @usableFromInline package let stride: Int
   /// Where to write the ordinal of the instance that produced the next successor.
-  public var ordinals: UnsafeMutablePointer<UInt32>
+  @usableFromInline package var ordinals: UnsafeMutablePointer<UInt32>
 
   @inlinable
-  public init(
+  package init(
     next: UnsafeMutableRawPointer, room: Int, stride: Int, ordinals: UnsafeMutablePointer<UInt32>
   ) {
     self.next = next
@@ -25,7 +26,7 @@ public struct SuccessorBuffer {
 
   /// Accepts the successor that was just written at `next`.
   @inlinable @inline(__always)
-  public mutating func commit(ordinal: Int) {
+  package mutating func commit(ordinal: Int) {
     next += stride
     room &-= 1
     // Truncation is safe, because an action with more than 2³² instances has already been reported as an error.

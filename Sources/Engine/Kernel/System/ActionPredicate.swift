@@ -4,7 +4,7 @@ extension ActionTable {
   ///
   /// - Parameter arguments: The ordinals of the leading parameters, which must have finite types. The other parameters
   ///   may have any value.
-  public func enabledAtom(_ arguments: [Int] = []) -> TemporalProperty.Atom {
+  package func enabledAtom(_ arguments: [Int] = []) -> TemporalProperty.Atom {
     .state { state in contains(arguments, in: state) { firstEnabled(in: state, from: $0, $1) >= 0 } }
   }
 
@@ -13,7 +13,7 @@ extension ActionTable {
   /// the action.
   ///
   /// `arguments` holds the ordinals of the leading parameters, as for `enabledAtom`.
-  public func takenAtom(_ arguments: [Int] = [], in layout: Layout) -> TemporalProperty.Atom {
+  package func takenAtom(_ arguments: [Int] = [], in layout: Layout) -> TemporalProperty.Atom {
     let packing = Packing(layout)
     return .step { before, after in
       StepMatch.with(packing) { match in

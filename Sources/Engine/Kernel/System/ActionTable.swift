@@ -1,41 +1,43 @@
 /// One action of a specification. In each state, the action has one instance for each combination of parameter values.
 /// The instances are numbered from 0, and these numbers are called ordinals.
-public struct ActionTable {
+@usableFromInline
+package struct ActionTable {
   /// Writes the successors of `state` under the instances `first..<limit` into the buffer.
   ///
   /// Returns -1 if it has tried them all, or the ordinal to continue from if the buffer is full.
-  public typealias Expand = (
+  @usableFromInline
+  package typealias Expand = (
     _ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int
   ) -> Int
 
-  public var name: String
+  @usableFromInline package var name: String
   /// Where the specification declares the action.
-  public var location: SourceLocation
-  public var expand: Expand { didSet { bare = nil } }
+  @usableFromInline package var location: SourceLocation
+  @usableFromInline package var expand: Expand { didSet { bare = nil } }
   /// The function that `expand` wraps, if the wrapper adds only a fault budget and counter renumbering.
   package var bare: Expand?
   /// How many instances there are to try in a state, enabled or not.
-  public var instanceCount: (UnsafeRawPointer) -> Int
+  @usableFromInline package var instanceCount: (UnsafeRawPointer) -> Int
   /// The arguments of one instance.
-  public var arguments: (_ state: UnsafeRawPointer, _ ordinal: Int) -> [Value]
+  @usableFromInline package var arguments: (_ state: UnsafeRawPointer, _ ordinal: Int) -> [Value]
   /// Whether a model may switch the action off. Coverage does not warn if an optional action is never enabled.
-  public var isOptional: Bool
+  @usableFromInline package var isOptional: Bool
   /// The fairness assumption, which says which instances cannot be postponed forever.
-  public var fairness: Fairness
+  @usableFromInline package var fairness: Fairness
   /// Selects the instances that `fairness` applies to, by state and ordinal. Nil selects all. It is called only for
   /// enabled instances.
-  public var isFair: ((UnsafeRawPointer, Int) -> Bool)?
+  @usableFromInline package var isFair: ((UnsafeRawPointer, Int) -> Bool)?
   /// Whether fairness applies only to the instances that inject no fault. This is true of a call's timeout, unless a
   /// model names that action when it sets fairness.
   package var isFairOnlyWithoutFault = false
   /// The kind of fault that the action injects; nil for a step of the protocol.
-  public var fault: FaultKind?
+  @usableFromInline package var fault: FaultKind?
   /// Selects the instances that inject `fault`, by state and ordinal. Nil selects all.
-  public var isFaulty: ((UnsafeRawPointer, Int) -> Bool)?
+  @usableFromInline package var isFaulty: ((UnsafeRawPointer, Int) -> Bool)?
   /// Whether `isFaulty` ignores the state.
   package var isFaultyByOrdinal: Bool = false
   /// Whether an instance takes a message off its network; nil for an action that receives none.
-  public var takesMessage: ((UnsafeRawPointer, Int) -> Bool)?
+  @usableFromInline package var takesMessage: ((UnsafeRawPointer, Int) -> Bool)?
   /// The offset in the state of the `Network` from which the action receives.
   @usableFromInline package var networkOffset: Int?
   /// The same for a step of a program or a service.
@@ -49,15 +51,15 @@ public struct ActionTable {
   /// Whether an ordinal has the same arguments in every state, although `identity` gives them as bytes.
   package var hasFixedArguments: Bool = false
   /// Identifies the action's instances across states.
-  public var identity: InstanceIdentity { didSet { domains = nil } }
+  @usableFromInline package var identity: InstanceIdentity { didSet { domains = nil } }
   /// The collections that the parameters range over, if the ordinals are still those that the collections give.
   package var domains: ParameterDomains?
   /// The instances that a log has added to the action's own.
   package var logged: LoggedInstances?
   /// Returns the reason why the action cannot be explored, or nil if it can.
-  public var flaw: () -> String?
+  @usableFromInline package var flaw: () -> String?
   /// The types of the action's parameters. Equal values of one type are identified by the same bytes in every action.
-  public var parameterTypes: [Any.Type]
+  @usableFromInline package var parameterTypes: [Any.Type]
   /// Returns the actor of an instance, if the specification names one.
   package var actor: ((_ state: UnsafeRawPointer, _ ordinal: Int, _ arguments: [Value]) -> String)?
   /// The actor, if the specification names one for all instances.
@@ -92,7 +94,8 @@ public struct ActionTable {
   package var outcomes: OutcomeTable?
   package var compatibility: Compatibility = Compatibility()
 
-  public init(
+  @usableFromInline
+  package init(
     name: String, location: SourceLocation, isOptional: Bool = false, expand: @escaping Expand,
     instanceCount: @escaping (UnsafeRawPointer) -> Int,
     arguments: @escaping (UnsafeRawPointer, Int) -> [Value], fairness: Fairness = .none, fault: FaultKind? = nil,
@@ -123,7 +126,7 @@ extension ActionTable {
   package var isCrashBeforeReply: Bool { crashName != nil }
 
   /// Whether every instance of the action is a fault.
-  public var isAlwaysFault: Bool { fault != nil && isFaulty == nil }
+  package var isAlwaysFault: Bool { fault != nil && isFaulty == nil }
 
   /// Selects the instances that the action's fairness applies to. Nil selects all.
   package var fairPart: ((UnsafeRawPointer, Int) -> Bool)? {
@@ -148,7 +151,8 @@ extension ActionTable {
 }
 
 /// Identifies an instance of an action across states.
-public enum InstanceIdentity {
+@usableFromInline
+package enum InstanceIdentity {
   /// An instance is identified by its ordinal, which combines the ordinals of its parameters. `counts` returns the
   /// number of values of each parameter. The first parameter changes fastest.
   case ordinals(parameters: Int, counts: () -> [Int])
@@ -161,7 +165,7 @@ public enum InstanceIdentity {
     parameters: Int, limit: Int,
     write: (_ state: UnsafeRawPointer, _ ordinal: Int, _ parameter: Int, UnsafeMutableRawPointer) -> Int)
 
-  public var parameterCount: Int {
+  package var parameterCount: Int {
     switch self {
     case .ordinals(let parameters, _), .bytes(let parameters, _, _): parameters
     }

@@ -1,6 +1,8 @@
 /// One property of a specification.
-public struct PropertyTable {
-  public enum Predicate {
+@usableFromInline
+package struct PropertyTable {
+  @usableFromInline
+  package enum Predicate {
     /// Holds in every reachable state.
     case always((UnsafeRawPointer) -> Bool)
     /// Holds for every transition, from the state before to the state after.
@@ -13,19 +15,20 @@ public struct PropertyTable {
     case temporal(TemporalProperty)
   }
 
-  public var name: String
-  public var location: SourceLocation
-  public var predicate: Predicate
+  @usableFromInline package var name: String
+  @usableFromInline package var location: SourceLocation
+  @usableFromInline package var predicate: Predicate
   /// Whether the property exists only to help prove other properties.
-  public var isStrengthening: Bool
+  @usableFromInline package var isStrengthening: Bool
   /// Whether the property is about whole behaviours.
-  public var isTemporal: Bool { if case .temporal = predicate { true } else { false } }
+  package var isTemporal: Bool { if case .temporal = predicate { true } else { false } }
   /// The abstract specification and the mapping, if the predicate checks a refinement.
-  public var refinement: Refinement?
+  @usableFromInline package var refinement: Refinement?
   /// The original predicate of a step property, if lowering has wrapped it in one that recomputes the successors.
   package var writtenPredicate: Predicate?
 
-  public init(
+  @usableFromInline
+  package init(
     name: String, location: SourceLocation, predicate: Predicate, isStrengthening: Bool = false,
     refinement: Refinement? = nil
   ) {

@@ -1,14 +1,16 @@
 /// A more abstract specification, together with a mapping from concrete states to abstract states.
 ///
 /// (Refinement mappings: Abadi and Lamport, "The Existence of Refinement Mappings", 1991.)
-public struct Refinement {
+@usableFromInline
+package struct Refinement {
   /// The name of the abstract specification in reports, such as `Consensus<2>`.
-  public let name: String
-  public let abstract: TransitionSystem
+  @usableFromInline package let name: String
+  @usableFromInline package let abstract: TransitionSystem
   /// Writes the abstract state that a state stands for. The memory must be zeroed.
-  public let map: (_ state: UnsafeRawPointer, _ image: UnsafeMutableRawPointer) -> Void
+  @usableFromInline package let map: (_ state: UnsafeRawPointer, _ image: UnsafeMutableRawPointer) -> Void
 
-  public init(
+  @usableFromInline
+  package init(
     name: String, abstract: TransitionSystem, map: @escaping (UnsafeRawPointer, UnsafeMutableRawPointer) -> Void
   ) {
     self.name = name
@@ -17,7 +19,8 @@ public struct Refinement {
   }
 
   /// Whether a step maps to a step of the abstract specification, or leaves the abstract state unchanged.
-  public func allows(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool {
+  @usableFromInline
+  package func allows(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool {
     StepMatch.with(abstract.packing) { match in
       map(before, match.before)
       map(after, match.after)
@@ -29,10 +32,11 @@ public struct Refinement {
   }
 
   /// Whether a state maps to an initial state of the abstract specification.
-  public func begins(in state: [UInt64]) -> Bool { abstract.initialStates.contains(image(of: state)) }
+  package func begins(in state: [UInt64]) -> Bool { abstract.initialStates.contains(image(of: state)) }
 
   /// The abstract state that a state stands for.
-  public func image(of state: [UInt64]) -> [UInt64] {
+  @usableFromInline
+  package func image(of state: [UInt64]) -> [UInt64] {
     abstract.canonical([UInt64](repeating: 0, count: abstract.layout.words).changed { map(state, $0) })
   }
 }
@@ -43,7 +47,8 @@ extension Refinement {
   /// The initial states are known in advance. If one of them does not map to an abstract initial state, the predicate
   /// reports that violation, because a search reaches initial states before any step. Otherwise the predicate checks
   /// only steps.
-  public func predicate(from initialStates: [[UInt64]], _ layout: Layout) -> PropertyTable.Predicate {
+  @usableFromInline
+  package func predicate(from initialStates: [[UInt64]], _ layout: Layout) -> PropertyTable.Predicate {
     let packing = Packing(layout)
     // Ignore evaluation errors in the mapping. The search will hit them again, and report their location.
     let wrong = initialStates.map { packing.canonical($0) }.filter { state in
@@ -58,16 +63,18 @@ extension Refinement {
   }
 
   /// A step, or an initial state, as the abstract specification sees it.
-  public struct Image {
+  @usableFromInline
+  package struct Image {
     /// The name of the abstract specification.
-    public var name: String
-    public var state: Value
+    @usableFromInline package var name: String
+    @usableFromInline package var state: Value
     /// The changes to the abstract state, or nil for an initial state.
-    public var changes: [Change]?
+    @usableFromInline package var changes: [Change]?
   }
 
   /// A step as the abstract specification sees it, or nil if the mapping fails.
-  public func image(of state: [UInt64], after before: [UInt64]?) -> Image? {
+  @usableFromInline
+  package func image(of state: [UInt64], after before: [UInt64]?) -> Image? {
     let layout = abstract.layout
     return unlessFailing {
       let value = layout.value(at: self.image(of: state))

@@ -11,7 +11,8 @@ public import CDistCheckEngine
 ///   - first: The value for the first `%`.
 ///   - second: The value for the second `%`.
 @inline(never)
-public func specificationFailure(_ message: StaticString, _ first: Int = 0, _ second: Int = 0) -> Never {
+@usableFromInline
+package func specificationFailure(_ message: StaticString, _ first: Int = 0, _ second: Int = 0) -> Never {
   withUnsafeTemporaryAllocation(of: Int64.self, capacity: 2) { values -> Void in
     values[0] = Int64(first)
     values[1] = Int64(second)

@@ -3,38 +3,40 @@
 /// A step is one instance of an action, or several instances together. Steps are numbered across all actions. The
 /// engine does not analyse their dependencies itself, but relies on this relation. So the sets must include every
 /// dependency that cannot be ruled out.
-public struct StepRelation: Sendable {
+package struct StepRelation: Sendable {
   /// A set of steps.
-  public struct Steps: Equatable, Sendable {
-    public private(set) var words: [UInt64]
+  package struct Steps: Equatable, Sendable {
+    package private(set) var words: [UInt64]
 
     /// Creates an empty set, or with `all` a full one, for a system that has `count` steps.
-    public init(of count: Int, all: Bool = false) {
+    package init(of count: Int, all: Bool = false) {
       words = Array(repeating: 0, count: max(1, (count + 63) / 64))
       if all { for step in 0..<count { insert(step) } }
     }
 
     init(words: [UInt64]) { self.words = words }
 
-    public mutating func insert(_ step: Int) { words[step / 64] |= 1 << UInt64(step % 64) }
-    public func contains(_ step: Int) -> Bool { words[step / 64] >> UInt64(step % 64) & 1 == 1 }
-    public mutating func formUnion(_ other: Steps) { for index in words.indices { words[index] |= other.words[index] } }
-    public var count: Int { words.reduce(0) { $0 + $1.nonzeroBitCount } }
+    package mutating func insert(_ step: Int) { words[step / 64] |= 1 << UInt64(step % 64) }
+    package func contains(_ step: Int) -> Bool { words[step / 64] >> UInt64(step % 64) & 1 == 1 }
+    package mutating func formUnion(_ other: Steps) {
+      for index in words.indices { words[index] |= other.words[index] }
+    }
+    package var count: Int { words.reduce(0) { $0 + $1.nonzeroBitCount } }
   }
 
   /// The steps of one action.
-  public struct Action: Sendable {
-    public var first: Int
-    public var division: Division
+  package struct Action: Sendable {
+    package var first: Int
+    package var division: Division
 
-    public init(first: Int, _ division: Division) {
+    package init(first: Int, _ division: Division) {
       self.first = first
       self.division = division
     }
   }
 
   /// How the instances of an action are divided into steps.
-  public enum Division: Sendable {
+  package enum Division: Sendable {
     /// All instances together form one step.
     case none
     /// Each instance is one step, in the order of the ordinals.
@@ -44,27 +46,27 @@ public struct StepRelation: Sendable {
   }
 
   /// A necessary condition for a step to be enabled, as a truth table over some bits of the state.
-  public struct Condition: Sendable {
+  package struct Condition: Sendable {
     /// Adjacent bits in one word of a state.
-    public struct Bits: Equatable, Sendable {
-      public var word: Int
-      public var first: Int
-      public var count: Int
+    package struct Bits: Equatable, Sendable {
+      package var word: Int
+      package var first: Int
+      package var count: Int
 
-      public init(word: Int, first: Int, count: Int) {
+      package init(word: Int, first: Int, count: Int) {
         self.word = word
         self.first = first
         self.count = count
       }
     }
 
-    public var bits: [Bits]
+    package var bits: [Bits]
     /// The truth table, indexed by the number that the bits form. The first bits are the least significant.
-    public var values: [Bool]
+    package var values: [Bool]
     /// The steps that can make the condition true.
-    public var enablers: Steps
+    package var enablers: Steps
 
-    public init(bits: [Bits], values: [Bool], enablers: Steps) {
+    package init(bits: [Bits], values: [Bool], enablers: Steps) {
       self.bits = bits
       self.values = values
       self.enablers = enablers
@@ -73,27 +75,27 @@ public struct StepRelation: Sendable {
 
   /// The parts of the specification for which some branch of the derived formula was not validated against the compiled
   /// code.
-  public var unvalidatedParts: [String] = []
-  public var actions: [Action]
+  package var unvalidatedParts: [String] = []
+  package var actions: [Action]
   /// For each step, the steps that have to be explored together with it in a state in which it is enabled.
   ///
   /// These include the steps that do not commute with it: in some state in which both are enabled, one of them disables
   /// the other, fails, or leads to a different state if it comes second. If the step can make a violated property hold
   /// again, they also include the steps that can violate that property.
-  public var conflicts: [Steps]
+  package var conflicts: [Steps]
   /// For each step, the steps that can enable it.
-  public var enablers: [Steps]
-  public var conditions: [Condition]
+  package var enablers: [Steps]
+  package var conditions: [Condition]
   /// For each step, the indices of its necessary conditions. If any of them is false, all instances of the step are
   /// disabled and raise no evaluation error.
-  public var guards: [[Int]]
+  package var guards: [[Int]]
   /// The steps that consist of several instances.
-  public var groups: Steps
+  package var groups: Steps
   /// The bytes that each part of the specification reads, according to its formulas. If this is nil, a reduced search
   /// erases nothing.
   package var accesses: StateAccesses?
 
-  public init(actions: [Action], count: Int) {
+  package init(actions: [Action], count: Int) {
     self.actions = actions
     conflicts = Array(repeating: Steps(of: count, all: true), count: count)
     enablers = conflicts
@@ -102,7 +104,7 @@ public struct StepRelation: Sendable {
     groups = Steps(of: count, all: true)
   }
 
-  public var count: Int { conflicts.count }
+  package var count: Int { conflicts.count }
 }
 
 extension StepRelation.Condition {

@@ -1,9 +1,11 @@
 public import DistCheckTemporal
 
 /// A formula over predicates of the specification that every fair behaviour must satisfy.
-public struct TemporalProperty {
+@usableFromInline
+package struct TemporalProperty {
   /// A predicate on one position of a behaviour.
-  public enum Atom {
+  @usableFromInline
+  package enum Atom {
     /// A predicate on the state at that position.
     case state((UnsafeRawPointer) -> Bool)
     /// A predicate on the step that is taken at that position. After a behaviour has stopped, the predicate is
@@ -18,13 +20,14 @@ public struct TemporalProperty {
   }
 
   /// The formula. Its atoms are indices into `atoms`, of which there can be at most 64.
-  public var formula: LTL
-  public var atoms: [Atom]
+  @usableFromInline package var formula: LTL
+  @usableFromInline package var atoms: [Atom]
   /// Formulas without temporal operators that act as premises of the property. If none of them is ever true, the
   /// property holds vacuously.
-  public var triggers: [LTL]
+  @usableFromInline package var triggers: [LTL]
 
-  public init(formula: LTL, atoms: [Atom], triggers: [LTL] = []) {
+  @usableFromInline
+  package init(formula: LTL, atoms: [Atom], triggers: [LTL] = []) {
     self.formula = formula
     self.atoms = atoms
     self.triggers = triggers
@@ -74,7 +77,7 @@ extension TemporalProperty {
   }
 
   /// - Throws: `AutomatonError` if the formula is too large to be checked.
-  public func validate() throws(AutomatonError) {
+  package func validate() throws(AutomatonError) {
     _ = try automatonOfViolations()
   }
 }

@@ -4,7 +4,7 @@ import DistCheckRuntime
 extension TransitionSystem {
   /// A hash of the constants, actions, fairness, layout and initial states. It distinguishes systems in which the same
   /// choices would mean different things.
-  public var fingerprint: UInt32 { fingerprint(extending: basicFingerprint, by: unlistedConstants) }
+  package var fingerprint: UInt32 { fingerprint(extending: basicFingerprint, by: unlistedConstants) }
 
   /// The part of the fingerprint that covers neither the unlisted constants nor addresses.
   package var basicFingerprint: UInt32 {

@@ -1,11 +1,11 @@
 /// A value that is computed from a state and shown in traces.
-public struct StateView {
-  public var name: String
-  public var value: (UnsafeRawPointer) -> Value
+package struct StateView {
+  package var name: String
+  package var value: (UnsafeRawPointer) -> Value
   /// The layout of the value, or nil if its type is not finite.
   package var layout: Layout?
 
-  public init(name: String, value: @escaping (UnsafeRawPointer) -> Value) {
+  package init(name: String, value: @escaping (UnsafeRawPointer) -> Value) {
     self.name = name
     self.value = value
   }
@@ -33,13 +33,13 @@ extension TransitionSystem {
   }
 
   /// The specification's assumptions about the constants.
-  public var assumptions: [String] {
+  @usableFromInline package var assumptions: [String] {
     get { presentation.assumptions }
     set { presentation.assumptions = newValue }
   }
 
   /// Computed values that traces show alongside the state.
-  public var views: [StateView] {
+  package var views: [StateView] {
     get { presentation.views }
     set { presentation.views = newValue }
   }

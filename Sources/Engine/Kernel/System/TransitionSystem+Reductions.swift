@@ -27,7 +27,7 @@ extension TransitionSystem {
   /// The dependencies between steps. If it is set, the search applies partial-order reduction.
   ///
   /// The reduction needs a breadth-first search that keeps its states in memory.
-  public var relation: StepRelation? {
+  package var relation: StepRelation? {
     get { reductions.relation }
     set { reductions.relation = newValue }
   }

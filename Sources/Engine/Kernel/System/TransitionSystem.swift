@@ -3,9 +3,10 @@
 ///
 /// The stored properties describe the system itself. Data that only a reduction needs belongs in `reductions`, data
 /// that only a report needs in `presentation`, and data about earlier releases in `compatibility`.
-public struct TransitionSystem {
+@usableFromInline
+package struct TransitionSystem {
   /// Constants of the specification and their values, for reports.
-  public var constants: [(name: String, value: Value)]
+  @usableFromInline package var constants: [(name: String, value: Value)]
   /// A hash of each stored constant that `constants` leaves out, so that a replay token can identify its model. The
   /// hash is nil if the constant cannot be read, as for a closure.
   package var unlistedConstants: [UInt64?] = []
@@ -13,34 +14,34 @@ public struct TransitionSystem {
   /// handler now lets any of its idle threads accept one, rather than only the first.
   package var chooseIdleThreads: ([ActionTable]) -> Bool = { _ in false }
   /// Describes how to interpret the bytes of a state.
-  public var layout: Layout
+  @usableFromInline package var layout: Layout
   @usableFromInline package private(set) var packing: Packing
   /// The initial states, each `layout.words` words.
-  public var initialStates: [[UInt64]]
-  public var actions: [ActionTable]
-  public var properties: [PropertyTable]
+  @usableFromInline package var initialStates: [[UInt64]]
+  @usableFromInline package var actions: [ActionTable]
+  @usableFromInline package var properties: [PropertyTable]
   package var quantities: [QuantityTable] = []
   package var lemmas: [String] = []
   /// The names of the properties, and of the quantities with claims, that `Model.checking` has removed.
   package var unselected: [String] = []
   package var results: [ActionResult] = []
   /// The state constraint. States outside it are checked, but are neither counted nor explored further.
-  public var isWithinConstraint: (UnsafeRawPointer) -> Bool
+  @usableFromInline package var isWithinConstraint: (UnsafeRawPointer) -> Bool
   /// Whether temporal and `possible` properties may hold although a behaviour leaves the state constraint too early.
   package var checksLivenessWithinConstraint: Bool = false
   package var networkAudit: NetworkAudit = NetworkAudit()
   /// Whether the system may stop in a state. If it may not, and no step changes the state, that is a deadlock.
-  public var mayStop: (UnsafeRawPointer) -> Bool
+  @usableFromInline package var mayStop: (UnsafeRawPointer) -> Bool
   /// The kinds of identities that are interchangeable, in the order of their declaration.
-  public var interchangeable: [Layout.IdentityKind]
+  @usableFromInline package var interchangeable: [Layout.IdentityKind]
   /// Returns the reason why the identities are not interchangeable, or nil if no reason is known before the search.
-  public var flawOfSymmetry: () -> String? = { nil }
+  package var flawOfSymmetry: () -> String? = { nil }
   /// Whether to use symmetry reduction, which explores only one state of each orbit.
-  public var isSymmetric: Bool
+  @usableFromInline package var isSymmetric: Bool
   /// Returns the layout of a parameter's type, and its values if the type is finite.
   package var describeParameter: (Any.Type) -> (layout: Layout, domain: Layout.Domain?)? = { _ in nil }
   /// The fault budget and its use so far, or nil if there is no fault budget.
-  public internal(set) var faultLimits: FaultLimits?
+  package internal(set) var faultLimits: FaultLimits?
   /// The layout of the specification's own state, if hidden fields have been appended to it.
   package var ownLayout: Layout?
   /// The specification's own actions, if an abstraction has changed the successors of `actions`.
@@ -64,7 +65,8 @@ public struct TransitionSystem {
   package var presentation: Presentation = Presentation()
   package var compatibility: Compatibility = Compatibility()
 
-  public init(
+  @usableFromInline
+  package init(
     constants: [(name: String, value: Value)], layout: Layout, initialStates: [[UInt64]], actions: [ActionTable],
     properties: [PropertyTable], isWithinConstraint: @escaping (UnsafeRawPointer) -> Bool,
     mayStop: @escaping (UnsafeRawPointer) -> Bool, interchangeable: [Layout.IdentityKind] = [],
@@ -112,8 +114,8 @@ extension TransitionSystem {
   }
 
   /// Returns a state in the form that is stored and compared, with its padding and unused payload bytes cleared.
-  public func canonical(_ state: [UInt64]) -> [UInt64] { packing.canonical(state) }
+  package func canonical(_ state: [UInt64]) -> [UInt64] { packing.canonical(state) }
 
   /// Clears the unused payload bytes of a state.
-  public func clearBlanks(_ state: UnsafeMutablePointer<UInt64>) { packing.clearUnusedPayloads(state) }
+  package func clearBlanks(_ state: UnsafeMutablePointer<UInt64>) { packing.clearUnusedPayloads(state) }
 }

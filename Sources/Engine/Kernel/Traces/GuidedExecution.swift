@@ -2,30 +2,30 @@
 /// reach a given state.
 ///
 /// The execution is identified by its token, so nothing has to be stored between two requests.
-public struct GuidedExecution {
+package struct GuidedExecution {
   package let system: TransitionSystem
   package let path: Path
   package let state: [UInt64]
 
   /// A step that can be taken.
-  public struct Step {
-    public var action: String
-    public var arguments: [Value]
-    public var fault: FaultKind?
-    public var changes: [Change]
+  package struct Step {
+    package var action: String
+    package var arguments: [Value]
+    package var fault: FaultKind?
+    package var changes: [Change]
     /// The message of the evaluation error in this step, if there is one.
-    public var failure: String?
+    package var failure: String?
     /// Whether the step's target is within the state constraint, so that a search would continue from there.
-    public var isWithinConstraint: Bool
+    package var isWithinConstraint: Bool
     /// The execution with this step at its end.
-    public var token: ReplayToken
+    package var token: ReplayToken
 
     /// The step as a trace names it, such as `RMPrepare(2)`.
-    public var title: String { TransitionSystem.title(action, arguments) }
+    package var title: String { TransitionSystem.title(action, arguments) }
   }
 
   /// Creates an execution that is still in an initial state.
-  public init(of system: TransitionSystem, initial: Int = 0) throws(ReplayFailure) {
+  package init(of system: TransitionSystem, initial: Int = 0) throws(ReplayFailure) {
     guard system.initialStates.indices.contains(initial) else { throw .noSuchInitialState(initial) }
     self.system = system
     path = Path(initial: initial, choices: [])
@@ -33,23 +33,23 @@ public struct GuidedExecution {
   }
 
   /// Continues from a trace of this system. If its last step has an evaluation error, that step is omitted.
-  public init(of system: TransitionSystem, _ trace: Trace) {
+  package init(of system: TransitionSystem, _ trace: Trace) {
     self.system = system
     path = trace.path
     state = trace.lastState
   }
 
-  public var token: ReplayToken { token(of: path) }
+  package var token: ReplayToken { token(of: path) }
 
   /// The tokens of all prefixes of this execution, ending with the execution itself.
-  public var beginnings: [ReplayToken] {
+  package var beginnings: [ReplayToken] {
     (0...path.choices.count).map { token(of: Path(initial: path.initial, choices: Array(path.choices.prefix($0)))) }
   }
 
   package func token(of path: Path) -> ReplayToken { ReplayToken(path, failing: nil, fingerprint: system.fingerprint) }
 
   /// Whether the current state is within the state constraint, so that a search would continue from here.
-  public var isWithinConstraint: Bool { isWithinConstraint(state) }
+  package var isWithinConstraint: Bool { isWithinConstraint(state) }
 
   private func isWithinConstraint(_ state: [UInt64]) -> Bool {
     unlessFailing { system.isWithinConstraint(state) } ?? true
@@ -60,7 +60,7 @@ public struct GuidedExecution {
   /// The steps that are possible, in the order in which the search takes them.
   ///
   /// - Parameter limit: The maximum number of steps.
-  public func steps(atMost limit: Int) -> [Step] {
+  package func steps(atMost limit: Int) -> [Step] {
     let shown = shownState
     let value = system.shownValue(of: shown)
     return successors(atMost: limit).map { choice, next, failure in
@@ -77,7 +77,7 @@ public struct GuidedExecution {
 
   /// For the named actions, which must be disabled, describes what would enable them. Actions without a simple
   /// explanation are omitted.
-  public func conditions(of names: [String]) -> [String: String] {
+  package func conditions(of names: [String]) -> [String: String] {
     guard let states = try? path.states(in: system) else { return [:] }
     let trial = Counterfactuals(system, of: state, among: states)
     defer { trial.end() }
@@ -175,7 +175,7 @@ public struct GuidedExecution {
 
   /// The execution after `count` more steps, each chosen uniformly at random, or after fewer if no step is possible. It
   /// stays within the state constraint for as long as it can.
-  public func walked(_ count: Int, using generator: inout some RandomNumberGenerator) -> GuidedExecution {
+  package func walked(_ count: Int, using generator: inout some RandomNumberGenerator) -> GuidedExecution {
     var execution = self
     for _ in 0..<count {
       let possible = execution.successors(atMost: 10_000).filter { $0.state != nil }
@@ -188,7 +188,7 @@ public struct GuidedExecution {
 
   /// Takes the steps with these titles, as far as they are possible. This lets an execution survive a change to the
   /// specification.
-  public func following(_ titles: some Sequence<String>) -> GuidedExecution {
+  package func following(_ titles: some Sequence<String>) -> GuidedExecution {
     var execution = self
     for title in titles {
       guard let next = execution.successors(matching: title).first(where: { $0.state != nil }) else { break }
@@ -203,7 +203,7 @@ public struct GuidedExecution {
     self.state = state
   }
 
-  public enum Search {
+  package enum Search {
     /// The shortest extension of the execution that reaches the goal.
     case found(ReplayToken)
     case impossible

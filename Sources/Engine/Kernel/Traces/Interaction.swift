@@ -4,14 +4,14 @@
 /// Programs, services and `by` name the process explicitly. For other actions it is inferred from the addresses of
 /// messages, from the step's arguments, and from the part of the state that the step changes. Messages are the contents
 /// of a `Network`, or of a collection that serves as one.
-public struct Interaction: Equatable, Sendable {
-  public struct Message: Equatable, Sendable {
+package struct Interaction: Equatable, Sendable {
+  package struct Message: Equatable, Sendable {
     /// The sender, or nil if neither the message nor the trace reveals it.
-    public var sender: String?
-    public var receiver: String?
-    public var text: String
+    package var sender: String?
+    package var receiver: String?
+    package var text: String
 
-    public init(sender: String?, receiver: String?, text: String) {
+    package init(sender: String?, receiver: String?, text: String) {
       self.sender = sender
       self.receiver = receiver
       self.text = text
@@ -19,15 +19,15 @@ public struct Interaction: Equatable, Sendable {
   }
 
   /// The process, such as `s2`, or nil if the specification does not reveal it.
-  public var process: String?
-  public var sent: [Message] = []
+  package var process: String?
+  package var sent: [Message] = []
   /// The messages that the step takes from a network, or reads there.
-  public var received: [Message] = []
+  package var received: [Message] = []
   /// The messages that the step discards unread. This happens when the step ends the call that they belong to,
   /// withdraws them, or is a crash or a partition.
   package var dropped: [Message] = []
 
-  public init() {}
+  package init() {}
 
   package static let anyServer = "any"
 }
@@ -42,7 +42,7 @@ package protocol ParticipantInference {
 extension Trace {
   /// The interaction of each step. The time is linear in the length of the trace, the size of a state, and the number
   /// of messages in flight. Unless the types name all processes, this also takes a few hundred random steps.
-  public var interactions: [Interaction] { diagram().interactions }
+  package var interactions: [Interaction] { diagram().interactions }
 
   /// - Parameter infersParticipants: Whether to look for the participants that the types do not name.
   package func diagram(infersParticipants: Bool = true) -> (

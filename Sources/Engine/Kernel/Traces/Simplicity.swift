@@ -1,17 +1,17 @@
 /// Measures how easy an execution is to read, for choosing among executions of the same length.
-public struct Simplicity: Equatable, Sendable {
+package struct Simplicity: Equatable, Sendable {
   /// The number of processes that take a step.
-  public var processes: Int
+  package var processes: Int
   /// The number of steps that are taken by a different process than the previous step.
-  public var switches: Int
+  package var switches: Int
   /// The number of faults. An unnecessary fault would mislead the reader.
-  public var faults: Int
+  package var faults: Int
   /// The number of changes to fields of the state, summed over all steps.
-  public var changes: Int
+  package var changes: Int
   /// Whether no execution of this length is simpler. False means that there were too many to compare them all.
-  public var isExact = true
+  package var isExact = true
 
-  public init(processes: Int, switches: Int, faults: Int = 0, changes: Int, isExact: Bool = true) {
+  package init(processes: Int, switches: Int, faults: Int = 0, changes: Int, isExact: Bool = true) {
     self.processes = processes
     self.switches = switches
     self.faults = faults

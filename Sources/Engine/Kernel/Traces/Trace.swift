@@ -40,11 +40,11 @@ public struct Trace {
   /// The fields that a reader of a counterexample does not need to see in its initial state.
   var irrelevantFields: [String] = []
   /// How easy the execution is to read, if it was chosen as the simplest of its length.
-  public var simplicity: Simplicity?
+  package var simplicity: Simplicity?
   /// The token that replays this execution: `distcheck SPEC --replay TOKEN`.
   public var token: ReplayToken
   /// The words of the last state.
-  public internal(set) var lastState: [UInt64]
+  package internal(set) var lastState: [UInt64]
   package let path: Path
   /// The system that the execution belongs to, if it was replayed from an initial state.
   package var system: TransitionSystem? { origin?.system }
@@ -147,7 +147,7 @@ extension Trace.Step {
 }
 
 /// Why a path cannot be replayed.
-public enum ReplayFailure: Error, Equatable {
+package enum ReplayFailure: Error, Equatable {
   /// The token was made for other constants, another model, or another version of the specification.
   case otherSystem
   case noSuchInitialState(Int)
@@ -181,7 +181,8 @@ extension TransitionSystem {
   }
 
   /// The trace of one step from any state, reachable or not. Returns nil if the step is not enabled there.
-  public func trace(from state: [UInt64], action: Int, ordinal: Int) -> Trace? {
+  @usableFromInline
+  package func trace(from state: [UInt64], action: Int, ordinal: Int) -> Trace? {
     var system = self
     system.initialStates = [state]
     let path = Path(initial: 0, choices: [Path.Choice(action: action, ordinal: ordinal)])

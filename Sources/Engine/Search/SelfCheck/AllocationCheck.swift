@@ -6,7 +6,7 @@ extension TransitionSystem {
   ///
   /// This repeats evaluations that a search has already made, so they must terminate. Each part is evaluated twice,
   /// because allocations during the first evaluation alone are one-time set-up.
-  public func allocations() -> [Allocation] {
+  package func allocations() -> [Allocation] {
     // Every change of a Swift collection allocates, so there would be nothing to learn from the list.
     if hasPooledValues { return [] }
 

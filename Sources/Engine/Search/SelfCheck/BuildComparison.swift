@@ -8,9 +8,9 @@ import DistCheckSystem
 /// The order is breadth-first from the initial states, on one thread and without symmetry. States outside the
 /// constraint are evaluated but not expanded. Builds that agree on all states so far also agree on the next state. So
 /// the first state whose hashes differ is one that both builds reach, at the same position.
-public final class BuildComparison {
+package final class BuildComparison {
   /// The number of states that one hash covers.
-  public static let blockSize = ComparisonBlock.size
+  package static let blockSize = ComparisonBlock.size
   /// The processor time, in seconds, after which the evaluation of a state is abandoned.
   private static let patience = 2
   private static let maxStates = 200_000
@@ -25,16 +25,16 @@ public final class BuildComparison {
   /// state.
   private var seen: Set<UInt64> = []
 
-  public struct Outcome {
+  package struct Outcome {
     /// How many states were evaluated.
-    public var states = 0
+    package var states = 0
     /// One hash for each block of states.
-    public var blocks: [UInt64] = []
+    package var blocks: [UInt64] = []
     /// The part of the specification that did not terminate, if that ended the comparison.
-    public var endless: Int?
+    package var endless: Int?
   }
 
-  public init(_ system: TransitionSystem) {
+  package init(_ system: TransitionSystem) {
     self.system = system
     packing = system.packing
     evaluation = StateEvaluation(system)
@@ -54,7 +54,7 @@ public final class BuildComparison {
   /// Evaluates states until `limit` states are done or the processor time is used up.
   ///
   /// - Parameter visit: Called with the number of each state, and its hashes.
-  public func explore(
+  package func explore(
     limit: Int = .max, time: Duration = .seconds(1 << 30), _ visit: (Int, UnsafePointer<UInt64>) -> Void = { _, _ in }
   ) -> Outcome {
     let start = clock()
@@ -88,20 +88,20 @@ public final class BuildComparison {
 
   // MARK: One state
 
-  public var placeCount: Int { evaluation.count }
+  package var placeCount: Int { evaluation.count }
 
-  public struct Details {
-    public var place: String
-    public var depth: Int
-    public var state: String
+  package struct Details {
+    package var place: String
+    package var depth: Int
+    package var state: String
     /// The changes that each instance makes, or the value of a predicate.
-    public var results: [(title: String, text: String)]
+    package var results: [(title: String, text: String)]
     /// The time of the evaluation; nil if it did not end.
-    public var seconds: Double?
+    package var seconds: Double?
   }
 
   /// Evaluates one part of the specification in an explored state, for a report.
-  public func details(state index: Int, place: Int) -> Details? {
+  package func details(state index: Int, place: Int) -> Details? {
     guard depths.indices.contains(index), (0..<placeCount).contains(place) else { return nil }
     var details = Details(
       place: StateEvaluation.name(of: place, in: system), depth: Int(depths[index]),

@@ -1,27 +1,27 @@
 /// A snapshot of the progress of a search.
-public struct Progress {
-  public var distinctStates: Int
-  public var generatedStates: Int
+package struct Progress {
+  package var distinctStates: Int
+  package var generatedStates: Int
   /// The current depth of the search. Initial states are at depth 1.
-  public var depth: Int
+  package var depth: Int
   /// The number of states that have been found but not yet explored.
-  public var queued: Int
-  public var elapsed: Duration
+  package var queued: Int
+  package var elapsed: Duration
   /// The temporal property that is being checked while exploration is paused, if any.
-  public var property: String?
+  package var property: String?
   /// The maintenance work that has paused exploration, if any. Checking a temporal property does not count.
-  public var activity: Activity?
+  package var activity: Activity?
   /// The peak memory use of the process, in bytes.
-  public var memory: Int
+  package var memory: Int
   /// In a distributed search, the number of distinct states on each rank.
-  public var statesOfRanks: [Int] = []
+  package var statesOfRanks: [Int] = []
   /// The number of cores, while the search uses network sets. Its depth is then 0 unless it goes level by level.
   package var coreCount: Int?
   /// Whether the search runs the specification's code so rarely that optimising that code would gain little.
   package var hardlyRunsCode: Bool = false
 
   /// Maintenance work on the state store, during which no states are explored.
-  public enum Activity: String, Sendable {
+  package enum Activity: String, Sendable {
     case growing = "making room for more states"
     case spilling = "moving states to disk"
     case merging = "looking up new states on disk"

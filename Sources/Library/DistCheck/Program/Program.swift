@@ -39,7 +39,7 @@ struct Program {
     case .drive(let subject, let request): try DriveTask(self, subject, request).run()
     case .check(let subject, let request):
       let canStartAgain = world == nil && request.options.checkpoint == nil && request.resumeFolder == nil
-      try CheckTask(findWithFlatCode(subject, canStartAgain: canStartAgain), request.normalized, in: world).run()
+      try CheckTask(findWithFlatCode(subject, canStartAgain: canStartAgain), request, in: world).run()
     case .replay(let subject, let token): try ReplayTask(target: find(subject), text: token).run()
     case .serve(let subject, let path): try SpecificationServer(find(subject).system().named()).serve(path, channel)
     case .write(let subject, let request): try LogTask(find(subject), request).run()
@@ -55,7 +55,6 @@ struct Program {
     case .compare(let subject, let request): try CompareTask(target: findWithFlatCode(subject), request: request).run()
     case .outcomes(let subject, let goals, let maxStates, let timeout):
       try OutcomesTask(target: find(subject), goals: goals, maxStates: maxStates, timeoutMilliseconds: timeout).run()
-    case .sieve: break
     case .analyze(let subject, let code, let path):
       _ = try ReductionTask(target: find(subject), code: code).analyze(keepingIn: path)
     }

@@ -68,7 +68,7 @@ public enum SpecificationProgram {
     var begun: LogInterpreter?
 
     @inlinable @inline(__always)
-    public init<Mapping: ValueLogMapping>(_ type: Mapping.Type, name: String, sizeNames: [String]) {
+    public init<Mapping: LogMapping>(_ type: Mapping.Type, name: String, sizeNames: [String]) {
       self.init(
         name: name, sizeNames: sizeNames, pattern: { Mapping.pattern(for: $0) },
         readsSpanEvents: Mapping.readsSpanEvents, sizes: { try Mapping.sizes($0) },

@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// The replies that a `CallAll` waits for.
 @frozen
-public struct Quorum<Identity: Finite, Locals: ValueVariables> {
+public struct Quorum<Identity: Finite, Locals: Variables> {
   @frozen @usableFromInline
   enum Size { case all, majority, count }
 

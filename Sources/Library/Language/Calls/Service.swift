@@ -119,7 +119,7 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
 extension Service: BitwiseCopyable where Request: BitwiseCopyable, Reply: BitwiseCopyable {}
 
 @frozen @usableFromInline
-struct Envelope<Caller: Finite, Body>: ValueMessage {
+struct Envelope<Caller: Finite, Body>: NetworkMessage {
   @usableFromInline var body: Body
   @usableFromInline var caller: Caller
   /// The number of the calling thread, among the threads that call the service.

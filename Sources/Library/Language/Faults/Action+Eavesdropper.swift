@@ -7,7 +7,7 @@ import DistCheckKernel
 extension Action {
   /// An eavesdropper records a message that is in flight. The action is disabled once the set is full.
   @inlinable @inline(__always)
-  public init<let capacity: Int, let room: Int, Message: ValueMessage>(
+  public init<let capacity: Int, let room: Int, Message: NetworkMessage>(
     _ name: String, hearing network: WritableKeyPath<State, Network<capacity, Message>>,
     into heard: WritableKeyPath<State, ValueSet<room, Message>>, file: String = #fileID, line: Int = #line
   ) {
@@ -16,7 +16,7 @@ extension Action {
 
   /// The same action with a guard, which gets the state and the message.
   @inlinable @inline(__always)
-  public init<let capacity: Int, let room: Int, Message: ValueMessage>(
+  public init<let capacity: Int, let room: Int, Message: NetworkMessage>(
     _ name: String, hearing network: WritableKeyPath<State, Network<capacity, Message>>,
     into heard: WritableKeyPath<State, ValueSet<room, Message>>, file: String = #fileID, line: Int = #line,
     when isAllowed: @escaping (borrowing State, Message) -> Bool
@@ -41,7 +41,7 @@ extension Action {
 
   /// An eavesdropper replays a message that it has recorded.
   @inlinable @inline(__always)
-  public init<let capacity: Int, let room: Int, Message: ValueMessage>(
+  public init<let capacity: Int, let room: Int, Message: NetworkMessage>(
     _ name: String, replaying heard: WritableKeyPath<State, ValueSet<room, Message>>,
     into network: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID, line: Int = #line
   ) {
@@ -50,7 +50,7 @@ extension Action {
 
   /// The same action with a guard, which gets the state and the message.
   @inlinable @inline(__always)
-  public init<let capacity: Int, let room: Int, Message: ValueMessage>(
+  public init<let capacity: Int, let room: Int, Message: NetworkMessage>(
     _ name: String, replaying heard: WritableKeyPath<State, ValueSet<room, Message>>,
     into network: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID, line: Int = #line,
     when isAllowed: @escaping (borrowing State, Message) -> Bool

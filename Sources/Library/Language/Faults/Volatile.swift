@@ -13,13 +13,7 @@ import DistCheckKernel
 /// …
 /// Action("Crash", crashing: \.memory)
 /// ```
-public protocol Volatile: ValueVolatile, BitwiseCopyable {}
-
-/// The part of a node's state that is lost in a crash. Unlike ``Volatile``, it can be any value type.
-///
-/// You can write `Volatile` for this type in a file that the `distcheck` command compiles, or that imports
-/// `DistCheckSwift`.
-public protocol ValueVolatile {
+public protocol Volatile {
   init()
 }
 
@@ -27,7 +21,7 @@ extension Action {
   /// A node crashes, loses its volatile state, and restarts at once. Downtime needs no separate action, because it is
   /// equivalent to delaying the node's steps and the messages to it.
   @inlinable @inline(__always)
-  public init<Kind, let size: Int, Memory: ValueVolatile>(
+  public init<Kind, let size: Int, Memory: Volatile>(
     _ name: String, crashing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Memory>>, file: String = #fileID,
     line: Int = #line
   ) {
@@ -36,7 +30,7 @@ extension Action {
 
   /// The same action with a guard, which gets the state and the node.
   @inlinable @inline(__always)
-  public init<Kind, let size: Int, Memory: ValueVolatile>(
+  public init<Kind, let size: Int, Memory: Volatile>(
     _ name: String, crashing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Memory>>, file: String = #fileID,
     line: Int = #line, when isAllowed: @escaping (borrowing State, ID<Kind, size>) -> Bool
   ) {

@@ -20,7 +20,7 @@ enum Handles {
   }
 }
 
-extension ValueMessage {
+extension NetworkMessage {
   /// This is a constant false outside flat code, so the optimiser removes all code that depends on it.
   @inlinable @inline(__always)
   static var holdsHandles: Bool {

@@ -104,7 +104,7 @@ extension Value {
   }
 }
 
-extension ValueSpecification {
+extension Specification {
   @usableFromInline
   static func constants(of specification: Self, includingOrdinary: Bool) -> [ConstantValue] {
     withMemory(of: specification) { ConstantValue.all(of: Self.self, at: $0, includingOrdinary: includingOrdinary) }

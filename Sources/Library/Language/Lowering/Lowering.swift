@@ -79,13 +79,13 @@ extension SpecificationError: CustomStringConvertible {
   }
 }
 
-extension ValueSpecification {
+extension Specification {
   /// Converts the specification to the untyped transition system that the engine searches.
   ///
   /// This method is inlined into the compiled specification, so that guards and effects are specialised for its
   /// constants.
   @inlinable @inline(__always)
-  public func lowered() throws(SpecificationError) -> TransitionSystem {
+  package func lowered() throws(SpecificationError) -> TransitionSystem {
     try Model("", self).lowered()
   }
 

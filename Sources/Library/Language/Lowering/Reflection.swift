@@ -8,7 +8,8 @@ extension Layout {
   /// from Swift's reflection data.
   ///
   /// - Throws: `LayoutError` for a type that cannot be in a state, naming the field.
-  public static func of(_ type: Any.Type) throws(LayoutError) -> Layout { try Reflection(type: type).layout() }
+  @usableFromInline
+  package static func of(_ type: Any.Type) throws(LayoutError) -> Layout { try Reflection(type: type).layout() }
 
   init(_ type: Any.Type, _ kind: Kind, domain: Domain? = nil, feature: Feature? = nil) {
     let size = TypeSize(of: type)

@@ -19,7 +19,7 @@ extension Model {
   /// defaults for the new sizes, which may differ, as for a majority. Lowering the model throws if a value cannot be
   /// kept.
   @inlinable @inline(__always)
-  public func resized<S: ValueSpecification>(to type: S.Type) -> Model {
+  public func resized<S: Specification>(to type: S.Type) -> Model {
     Model(name, startingValue(of: type), file: location.file, line: location.line).adopting(constantsOf: self)
   }
 
@@ -28,7 +28,7 @@ extension Model {
   private func isOnlySpecialized(by type: Any.Type) -> Bool { isSmall && type == self.type }
 
   @usableFromInline @inline(never)
-  func startingValue<S: ValueSpecification>(of type: S.Type) -> S {
+  func startingValue<S: Specification>(of type: S.Type) -> S {
     var own: S?
     if isOnlySpecialized(by: type) { given { own = $0.assumingMemoryBound(to: S.self).pointee } }
     return own ?? S()

@@ -13,7 +13,7 @@ struct Local<Value> {
   @usableFromInline private(set) var slotStride: Int = 0
 
   @usableFromInline
-  init<Locals: ValueVariables>(_ path: PartialKeyPath<Locals>?) {
+  init<Locals: Variables>(_ path: PartialKeyPath<Locals>?) {
     guard let path else { return }
     let type = Swift.type(of: path).valueType
     let isEmpty = TypeSize(of: type).size == 0
@@ -35,7 +35,7 @@ struct Local<Value> {
 
   /// Finds the offset of the `PerRequest` wrapper behind a key path. The key path of a wrapped property has no offset,
   /// but the property can be read only while its own wrapper is selected, so this tries each wrapper in turn.
-  private static func wrapper<Locals: ValueVariables>(of path: PartialKeyPath<Locals>, isOptional: Bool) -> Int? {
+  private static func wrapper<Locals: Variables>(of path: PartialKeyPath<Locals>, isOptional: Bool) -> Int? {
     let type: Any.Type = isOptional ? PerRequest<Value?>.self : PerRequest<Value>.self
     func canBeRead(_ locals: Locals) -> Bool { unlessFailing { Optional.some(locals[keyPath: path]) } != nil }
     return StoredProperty.all(of: Locals.self).first { property in

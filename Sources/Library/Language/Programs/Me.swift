@@ -9,7 +9,7 @@ import DistCheckKernel
 /// the locals. A line that uses `locals`, a computed property, or a `@Ghost` or `@PerRequest` local counts as reading
 /// all of them. Do not name a local `isDone` or `hasCrashed`, because every process has those properties.
 @frozen @dynamicMemberLookup
-public struct Me<Identity: Finite, Locals: ValueVariables> {
+public struct Me<Identity: Finite, Locals: Variables> {
   /// The identity of this process.
   public let id: Identity
   @usableFromInline var storage: Locals

@@ -58,7 +58,7 @@ struct RequestLocal {
 
 extension StepTable {
   @inlinable @inline(__always)
-  func selectRequest<Locals: ValueVariables>(_ isSelected: Bool, in locals: inout Locals) {
+  func selectRequest<Locals: Variables>(_ isSelected: Bool, in locals: inout Locals) {
     guard MemoryLayout<Locals>.size > 4 else { return }
     withUnsafeMutablePointer(to: &locals) { locals in
       let bytes = UnsafeMutableRawPointer(locals).assumingMemoryBound(to: UInt8.self)
@@ -68,7 +68,7 @@ extension StepTable {
 
   /// Restores the values of the other requests after an assignment to `me.locals` has overwritten them.
   @inlinable @inline(__always)
-  func keepOtherRequests<Locals: ValueVariables>(of old: Locals, in locals: inout Locals) {
+  func keepOtherRequests<Locals: Variables>(of old: Locals, in locals: inout Locals) {
     guard MemoryLayout<Locals>.size > 4 else { return }
     readingBytes(of: old) { source in
       withUnsafeMutablePointer(to: &locals) { locals in

@@ -2,15 +2,9 @@ import DistCheckKernel
 
 /// A struct whose fields all have defaults. A specification whose `State` conforms needs no `initial`. The locals of a
 /// process conform to this protocol too.
-public protocol ValueVariables {
+public protocol Variables {
   init()
 }
-
-/// A struct of bounded types whose fields all have defaults, for a `State` or for the locals of a process.
-///
-/// In a file that the `distcheck` command compiles, or that imports `DistCheckSwift`, this name also stands for
-/// ``ValueVariables``.
-public protocol Variables: ValueVariables, BitwiseCopyable {}
 
 /// The type of the locals for a program without local variables.
 @frozen
@@ -36,7 +30,7 @@ public typealias Single = ID<Singles, 1>
 /// Only the role's program can change the processes, but any code can read them. Each process takes the memory of its
 /// locals plus four bytes.
 @frozen
-public struct Processes<Kind, let size: Int, Locals: ValueVariables> {
+public struct Processes<Kind, let size: Int, Locals: Variables> {
   public typealias Identity = ID<Kind, size>
 
   @usableFromInline var entries: Identity.Map<ProcessEntry<Locals>>
@@ -94,13 +88,13 @@ extension Processes where Kind == Singles {
 
 extension ID {
   /// A process for each of these identities, with locals of this type.
-  public typealias Processes<Locals: ValueVariables> = DistCheckLanguage.Processes<Kind, size, Locals>
+  public typealias Processes<Locals: Variables> = DistCheckLanguage.Processes<Kind, size, Locals>
 }
 
 /// One process as properties and other processes see it. It provides the locals by name, and the position in the
 /// program.
 @frozen @dynamicMemberLookup
-public struct ProcessState<Locals: ValueVariables> {
+public struct ProcessState<Locals: Variables> {
   @usableFromInline let entry: ProcessEntry<Locals>
   @usableFromInline let header: ProcessHeader
   @usableFromInline let type: Any.Type
@@ -169,7 +163,7 @@ public struct ProcessState<Locals: ValueVariables> {
 }
 
 @frozen @usableFromInline
-struct ProcessEntry<Locals: ValueVariables> {
+struct ProcessEntry<Locals: Variables> {
   @usableFromInline var locals: Locals
   /// The program counter of each thread. The counters directly follow the locals in memory.
   @usableFromInline var lines: ProgramCounters = (0, 0, 0, 0)

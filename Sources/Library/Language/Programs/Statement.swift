@@ -4,7 +4,7 @@ import DistCheckKernel
 ///
 /// A function that returns one is a procedure that several programs can use; see ``Steps``.
 @frozen
-public struct Statement<State, Identity: Finite, Locals: ValueVariables> {
+public struct Statement<State, Identity: Finite, Locals: Variables> {
   @usableFromInline let node: ProgramNode
 
   @inlinable @inline(__always)
@@ -41,7 +41,7 @@ public protocol ProgramPart {
 /// Builds a program. Swift's own `if` and `for` select lines based on a model's constants, whereas `If` and `While`
 /// decide while the program runs.
 @resultBuilder
-public enum ProgramBuilder<State, Identity: Finite, Locals: ValueVariables> {
+public enum ProgramBuilder<State, Identity: Finite, Locals: Variables> {
   public typealias Part = Statement<State, Identity, Locals>
 
   public static func buildExpression(_ statement: Part) -> Part { statement }

@@ -6,7 +6,7 @@ extension Action {
   /// The loss of a message that satisfies a guard, if the network's ``Transport`` loses messages:
   /// `Action("Lose", losing: \.network) { s, m in m.to != s.leader }`.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: ValueMessage>(
+  public init<let capacity: Int, Message: NetworkMessage>(
     _ name: String, losing path: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID,
     line: Int = #line, when isAllowed: @escaping (borrowing State, Message) -> Bool
   ) {
@@ -15,7 +15,7 @@ extension Action {
 
   /// While more than `limit` messages are in flight, any of them that satisfies a guard can be lost.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: ValueMessage>(
+  public init<let capacity: Int, Message: NetworkMessage>(
     _ name: String, losing path: WritableKeyPath<State, Network<capacity, Message>>, above limit: Int,
     file: String = #fileID, line: Int = #line, when isAllowed: @escaping (borrowing State, Message) -> Bool
   ) {
@@ -23,7 +23,7 @@ extension Action {
   }
 
   @inlinable @inline(__always)
-  init<let capacity: Int, Message: ValueMessage>(
+  init<let capacity: Int, Message: NetworkMessage>(
     _ name: String, _ file: String, _ line: Int, _ fault: FaultKind,
     from network: Part<State, Network<capacity, Message>>,
     if loses: @escaping (borrowing Network<capacity, Message>) -> Bool,

@@ -43,7 +43,7 @@ extension Action {
   ///
   /// `path` names the network, which must be a stored property of the state: `\.network`.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: ValueMessage>(
+  public init<let capacity: Int, Message: NetworkMessage>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
     when isEnabled: @escaping (borrowing State, Message) -> Bool = { _, _ in true },
@@ -78,7 +78,7 @@ extension Action {
   /// }
   /// ```
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: ValueMessage, Content>(
+  public init<let capacity: Int, Message: NetworkMessage, Content>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
     when content: @escaping (borrowing State, Message) -> Content?,
@@ -104,7 +104,7 @@ extension Action {
   /// An action that receives one kind of message, and extracts its content. `finding:` names the type that the guard
   /// returns, so that the compiler does not have to infer it.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: ValueMessage, Content>(
+  public init<let capacity: Int, Message: NetworkMessage, Content>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>, finding: Content.Type,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
     when content: @escaping (borrowing State, Message) -> Content?,
@@ -118,7 +118,7 @@ extension Action {
   ///
   /// The capacity of the ``Network`` is not such a limit: exceeding the capacity is an evaluation error.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: ValueMessage>(
+  public init<let capacity: Int, Message: NetworkMessage>(
     _ name: String, losing path: WritableKeyPath<State, Network<capacity, Message>>, above limit: Int,
     file: String = #fileID, line: Int = #line
   ) {
@@ -139,7 +139,7 @@ extension Action {
   /// Declare this action once, next to the actions that receive. It is never enabled on a network that does not lose
   /// messages.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: ValueMessage>(
+  public init<let capacity: Int, Message: NetworkMessage>(
     _ name: String, losing path: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID,
     line: Int = #line
   ) {
@@ -160,7 +160,7 @@ extension Action {
 extension ActionTable {
   /// An action with an instance for each way to receive a message.
   @inlinable @inline(__always)
-  init<State, let capacity: Int, Message: ValueMessage>(
+  init<State, let capacity: Int, Message: NetworkMessage>(
     _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?,
     receiving network: Part<State, Network<capacity, Message>>, expand: @escaping Expand
   ) {
@@ -179,7 +179,7 @@ extension ActionTable {
 
   /// An action with an instance for each message of a network. It is not a mistake if the action is never enabled.
   @inlinable @inline(__always)
-  init<State, let capacity: Int, Message: ValueMessage>(
+  init<State, let capacity: Int, Message: NetworkMessage>(
     _ name: String, _ file: String, _ line: Int, _ fault: FaultKind?,
     eachMessageOf network: Part<State, Network<capacity, Message>>, expand: @escaping Expand
   ) {

@@ -4,7 +4,7 @@ import DistCheckKernel
 /// through its constructor, so the matcher identifies the case by calling that constructor. The matcher's memory is
 /// never released.
 @frozen @usableFromInline
-struct CaseMatcher<Message: ValueMessage, Value, Payload> {
+struct CaseMatcher<Message: NetworkMessage, Value, Payload> {
   @usableFromInline let tests: UnsafeBufferPointer<Layout.ByteTest>
   /// The bits of each byte that belong to the payload. The other bits may hold the enum's tag.
   @usableFromInline let mask: UnsafePointer<UInt8>

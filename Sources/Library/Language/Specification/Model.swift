@@ -53,13 +53,13 @@ public struct Model {
 
   /// Creates a model from a specification with particular sizes and constants.
   @inlinable @inline(never)
-  public init<S: ValueSpecification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
+  public init<S: Specification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
     self.init(name, specializing: specification, file: file, line: line)
   }
 
   /// Creates a model whose code is optimised for its type. Generated code chooses between this and `generic:`.
   @_documentation(visibility: internal) @inlinable @inline(__always)
-  public init<S: ValueSpecification>(_ name: String, specializing specification: S, file: String, line: Int) {
+  public init<S: Specification>(_ name: String, specializing specification: S, file: String, line: Int) {
     self.init(name: name, at: SourceLocation(file: file, line: line), specification) {
       change throws(SpecificationError) in
       var copy = specification
@@ -70,7 +70,7 @@ public struct Model {
 
   /// Creates a model that runs the generic code of its specification.
   @_documentation(visibility: internal) @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-  public init<S: ValueSpecification>(_ name: String, generic specification: S, file: String, line: Int) {
+  public init<S: Specification>(_ name: String, generic specification: S, file: String, line: Int) {
     self.init(name, specializing: specification, file: file, line: line)
   }
 
@@ -85,14 +85,13 @@ public struct Model {
   /// so its file compiles faster, and its own search is much slower. If you change its constants, or run
   /// anything but an ordinary check, `distcheck` optimises it after all.
   @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-  public init<S: ValueSpecification>(_ name: String, small specification: S, file: String = #fileID, line: Int = #line)
-  {
+  public init<S: Specification>(_ name: String, small specification: S, file: String = #fileID, line: Int = #line) {
     self.init(name, generic: specification, file: file, line: line)
     isSmall = true
   }
 
   @usableFromInline @inline(never)
-  init<S: ValueSpecification>(
+  init<S: Specification>(
     name: String, at location: SourceLocation, _ specification: S,
     lower: @escaping (ConstantChange) throws(SpecificationError) -> TransitionSystem
   ) {
@@ -228,7 +227,8 @@ public struct Model {
   }
 
   /// Converts the model to the untyped transition system that the engine searches.
-  public func lowered() throws(SpecificationError) -> TransitionSystem {
+  @usableFromInline
+  package func lowered() throws(SpecificationError) -> TransitionSystem {
     var system = try loweredWithFixedInputs()
     // Only its name can distinguish a model from one that has, say, another closure as a constant.
     system.unlistedConstants = system.unlistedConstants.map { $0 ?? mix(0, name) }

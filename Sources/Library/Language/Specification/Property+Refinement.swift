@@ -17,7 +17,7 @@ import DistCheckKernel
 /// The mapping is evaluated twice for each transition. For each transition that changes the abstract state, all actions
 /// of the abstract specification are tried.
 @inlinable @inline(__always)
-public func Refines<State, Abstract: ValueSpecification>(
+public func Refines<State, Abstract: Specification>(
   _ name: String, _ abstract: Abstract, file: String = #fileID, line: Int = #line,
   by mapping: @escaping (borrowing State) -> Abstract.State
 ) -> Property<State> {

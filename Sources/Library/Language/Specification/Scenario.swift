@@ -24,7 +24,7 @@ import DistCheckKernel
 /// temporal property or a `Sometimes` property. After a violation, the remaining steps still run, but the trace ends at
 /// the violation.
 @inlinable @inline(__always)
-public func Scenario<S: ValueSpecification>(
+public func Scenario<S: Specification>(
   _ name: String, _ specification: S, file: String = #fileID, line: Int = #line,
   @ScenarioBuilder<S.State> steps: () -> [ScenarioItem<S.State>]
 ) -> Model {

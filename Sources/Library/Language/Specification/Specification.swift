@@ -14,10 +14,7 @@ import DistCheckKernel
 /// ```
 /// A constant that gives a size is an integer generic parameter. Any other constant is a stored property: a variable
 /// with a default.
-///
-/// In a file that the `distcheck` command compiles, or that imports `DistCheckSwift`, you can write `Specification` for
-/// this protocol.
-public protocol ValueSpecification {
+public protocol Specification {
   /// The type of the system's state. It is a struct of value types, and holds everything that affects future steps.
   associatedtype State
 
@@ -51,13 +48,7 @@ public protocol ValueSpecification {
   @ModelsBuilder static var models: Models { get }
 }
 
-/// A specification whose state consists of bounded types: ``ValueSpecification`` describes its members.
-///
-/// The command also accepts this name for a state with arrays, sets, dictionaries and strings. In a package, write
-/// `import DistCheckSwift` for that.
-public protocol Specification: ValueSpecification where State: BitwiseCopyable {}
-
-extension ValueSpecification {
+extension Specification {
   @inlinable @inline(__always)
   public var assumptions: Assumptions { [] }
   @inlinable @inline(__always)
@@ -70,7 +61,7 @@ extension ValueSpecification {
   public static var models: Models { [] }
 }
 
-extension ValueSpecification where State: ValueVariables {
+extension Specification where State: Variables {
   /// The state in which every field has its default.
   @inlinable @inline(__always)
   public var initial: Initial<State> { [State()] }

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A member named `link` in a message that does not implement ``ValueMessage/link``.
+/// A member named `link` in a message that does not implement ``NetworkMessage/link``.
 ///
 /// Swift accepts `var link: String` beside the default `var link: Int`, so a network would ignore it. Stored properties
 /// show in the layout. Computed ones are known only to the command, which reads the source.

@@ -46,8 +46,9 @@ extension Bag {
   public init(arrayLiteral elements: Element...) { self.init(elements) }
 }
 
-extension Bag where Element: Hashable {
-  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+extension Bag: ExpressibleByArrayLiteral {}
+
+extension Bag: Hashable where Element: Hashable {
   @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) { elements.hash(into: &hasher) }
 }

@@ -73,8 +73,9 @@ extension Log {
   public init(arrayLiteral entries: Entry...) { self.init(entries) }
 }
 
-extension Log where Entry: Hashable {
-  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+extension Log: ExpressibleByArrayLiteral {}
+
+extension Log: Hashable where Entry: Hashable {
   @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) { elements.hash(into: &hasher) }
 }

@@ -5,8 +5,7 @@ import DistCheckKernel
 // to them, such as `each: \.map.keys`.
 //
 // `Table` repeats these declarations. In a protocol extension they would be ambiguous with the members of a
-// specification's own protocols. Also, `Map.ValueView` and `Table.ValueView` are released as separate types, and
-// `distcheck help` and the prover for all sizes find a member by its type's name.
+// specification's own protocols. Also, `distcheck help` and the prover for all sizes find a member by its type's name.
 
 extension Map {
   /// All values of the key type, including keys whose value is nil.
@@ -19,8 +18,8 @@ extension Map {
 
   /// The keys with their values: `for (key, value) in map.entries`.
   ///
-  /// This module does not make the map itself a sequence. In `map.contains { $0.key == k }`, `$0` is a value, and
-  /// the compiler could silently take it for an entry instead.
+  /// The map itself is not a sequence. With a second `allSatisfy` and `contains`, the compiler takes many times as
+  /// long for an ordinary guard, or gives up.
   @_alwaysEmitIntoClient @_disfavoredOverload
   public var entries: EntryView { EntryView(self) }
 
@@ -82,7 +81,7 @@ extension Map {
   }
 }
 
-extension Map where Value: ExpressibleByNilLiteral {
+extension Map: ExpressibleByDictionaryLiteral where Value: ExpressibleByNilLiteral {
   /// Creates a map of optionals from a literal such as `[:]` or `[.red: 1]`. The other keys have the value nil.
   @inlinable @_disfavoredOverload
   public init(dictionaryLiteral entries: (Key, Value)...) {
@@ -90,8 +89,7 @@ extension Map where Value: ExpressibleByNilLiteral {
   }
 }
 
-extension Map where Value: Hashable {
-  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+extension Map: Hashable where Value: Hashable {
   @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) {
     for value in values { hasher.combine(value) }

@@ -53,7 +53,7 @@ extension Transport {
 
 /// Looks up the order of the addresses of a message type. This type is the key in the engine's table of types.
 @usableFromInline
-enum Addresses<Message: ValueMessage> {
+enum Addresses<Message: NetworkMessage> {
   /// Whether some registered type has addresses. If not, a network need not look its own type up.
   @inlinable
   static var exist: Bool { ce_known_blanks() & 4 != 0 }

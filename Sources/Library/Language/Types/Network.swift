@@ -5,13 +5,7 @@ import DistCheckKernel
 ///
 /// On a `.fifo` ``Network``, messages keep their order if they have the same `from` and `to`, or if the type declares
 /// `var link: Int` and they have the same `link`.
-public protocol NetworkMessage: ValueMessage, BitwiseCopyable {}
-
-/// A message that a network can carry. Unlike ``NetworkMessage``, it can be any value type.
-///
-/// You can write `NetworkMessage` for this type in a file that the `distcheck` command compiles, or that imports
-/// `DistCheckSwift`.
-public protocol ValueMessage {
+public protocol NetworkMessage {
   /// Messages with the same link keep their order on a first-in, first-out network.
   ///
   /// If you do not declare this property, there is one link for each pair of `from` and `to`. These are stored
@@ -22,7 +16,7 @@ public protocol ValueMessage {
   @_documentation(visibility: internal) static var _isFlat: Bool { get }
 }
 
-extension ValueMessage {
+extension NetworkMessage {
   @inlinable
   public var link: Int { Layout.Links.byAddress }
 
@@ -42,7 +36,7 @@ extension ValueMessage {
 /// `var link: Int { 0 }` puts all messages into one queue. You have to declare `link` if two different messages can be
 /// on a link that lacks `from` or `to`, or on which both are the same number.
 @frozen
-public struct Network<let capacity: Int, Message: ValueMessage> {
+public struct Network<let capacity: Int, Message: NetworkMessage> {
   @usableFromInline var elements: Elements<capacity, Message>
   @usableFromInline var markedTransport: MarkedTransport
 
@@ -207,25 +201,9 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
 ///
 /// Do not use `isFull`, `capacity` or the ready-made eavesdropper, which would make the capacity a bound of your model.
 /// The command reports them as errors, but a package's own build cannot.
-public typealias UnboundedNetwork<Message: ValueMessage> = Network<32, Message>
+public typealias UnboundedNetwork<Message: NetworkMessage> = Network<32, Message>
 
 extension Network: BitwiseCopyable where Message: BitwiseCopyable {}
-
-extension Network {
-  /// Sends a message from one node to another.
-  @inlinable
-  public mutating func send<Node, Body>(_ body: Body, from: Node, to: Node) where Message == Packet<Node, Body> {
-    send(Packet(from: from, to: to, body))
-  }
-
-  /// Sends a message to every node but the sender.
-  @inlinable
-  public mutating func broadcast<Node, Body>(_ body: Body, from: Node) where Message == Packet<Node, Body> {
-    for ordinal in 0..<Node.count where ordinal != from.ordinal {
-      send(Packet(from: from, to: Node(uncheckedOrdinal: ordinal), body))
-    }
-  }
-}
 
 extension Network: Sequence {
   @inlinable

@@ -4,7 +4,7 @@ import DistCheckKernel
 ///
 /// Takes the memory of two nodes and the body.
 @frozen
-public struct Packet<Node: Finite, Body: BitwiseCopyable>: NetworkMessage, AddressedMessage {
+public struct Packet<Node: Finite, Body>: AddressedMessage {
   public var body: Body
   public var from: Node
   public var to: Node
@@ -20,12 +20,32 @@ public struct Packet<Node: Finite, Body: BitwiseCopyable>: NetworkMessage, Addre
   public var link: Int { from.ordinal &* Node.count &+ to.ordinal }  // a finite type has at most 2 to the 20 values
 }
 
+extension Packet: BitwiseCopyable where Body: BitwiseCopyable {}
+extension Packet: Equatable where Body: Equatable {}
+extension Packet: Hashable where Node: Hashable, Body: Hashable {}
+
 extension Packet: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout { try layout(from: \.from, to: \.to, body: \.body) }
 }
 
-/// A ``Packet`` or a ``ValuePacket``.
-public protocol AddressedMessage: ValueMessage {
+extension Network {
+  /// Sends a message from one node to another.
+  @inlinable
+  public mutating func send<Node, Body>(_ body: Body, from: Node, to: Node) where Message == Packet<Node, Body> {
+    send(Packet(from: from, to: to, body))
+  }
+
+  /// Sends a message to every node but the sender.
+  @inlinable
+  public mutating func broadcast<Node, Body>(_ body: Body, from: Node) where Message == Packet<Node, Body> {
+    for ordinal in 0..<Node.count where ordinal != from.ordinal {
+      send(Packet(from: from, to: Node(uncheckedOrdinal: ordinal), body))
+    }
+  }
+}
+
+/// A message that has a body, as a ``Packet`` has.
+public protocol AddressedMessage: NetworkMessage {
   associatedtype Body
   var body: Body { get }
 }

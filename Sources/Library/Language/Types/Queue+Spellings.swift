@@ -88,8 +88,9 @@ extension Queue {
   public init(arrayLiteral elements: Element...) { self.init(elements) }
 }
 
-extension Queue where Element: Hashable {
-  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+extension Queue: ExpressibleByArrayLiteral {}
+
+extension Queue: Hashable where Element: Hashable {
   @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) { elements.hash(into: &hasher) }
 }

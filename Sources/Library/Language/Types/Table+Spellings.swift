@@ -14,9 +14,6 @@ extension Table {
   public var values: ValueView { ValueView(self) }
 
   /// The keys with their values: `for (key, value) in map.entries`.
-  ///
-  /// This module does not make the map itself a sequence. In `map.contains { $0.key == k }`, `$0` is a value, and if
-  /// the map were a sequence of entries, the compiler could silently treat `$0` as an entry instead.
   @_alwaysEmitIntoClient @_disfavoredOverload
   public var entries: EntryView { EntryView(self) }
 
@@ -78,7 +75,7 @@ extension Table {
   }
 }
 
-extension Table where Value: ExpressibleByNilLiteral {
+extension Table: ExpressibleByDictionaryLiteral where Value: ExpressibleByNilLiteral {
   /// Creates a map of optionals from a literal such as `[:]` or `[.red: 1]`. The other keys have the value nil.
   @inlinable @_disfavoredOverload
   public init(dictionaryLiteral entries: (Key, Value)...) {
@@ -86,8 +83,7 @@ extension Table where Value: ExpressibleByNilLiteral {
   }
 }
 
-extension Table where Value: Hashable {
-  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+extension Table: Hashable where Value: Hashable {
   @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) {
     for value in values { hasher.combine(value) }

@@ -24,7 +24,7 @@ public struct Transport: BitwiseCopyable, Equatable {
   public static var unordered: Self { Self(raw: 4) }
 
   /// Messages on the same link are received once each, in the order in which they were sent. By default, each pair of
-  /// `from` and `to` is a link; see ``ValueMessage/link``.
+  /// `from` and `to` is a link; see ``NetworkMessage/link``.
   @inlinable
   public static var fifo: Self { Self(raw: 8) }
 

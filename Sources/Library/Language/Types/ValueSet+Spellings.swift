@@ -100,8 +100,9 @@ extension ValueSet {
   public init(arrayLiteral elements: Element...) { self.init(elements) }
 }
 
-extension ValueSet where Element: Hashable {
-  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+extension ValueSet: ExpressibleByArrayLiteral {}
+
+extension ValueSet: Hashable where Element: Hashable {
   @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) { elements.hash(into: &hasher) }
 }

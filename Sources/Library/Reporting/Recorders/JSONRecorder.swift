@@ -1,10 +1,10 @@
 /// Prints one line of JSON for each model, whatever its outcome, and for each file whose models are unknown.
-public final class JSONRecorder: Recorder {
+package final class JSONRecorder: Recorder {
   private let write: (JSON) -> Void
 
-  public init(write: @escaping (JSON) -> Void) { self.write = write }
+  package init(write: @escaping (JSON) -> Void) { self.write = write }
 
-  public func record(_ event: RunEvent) {
+  package func record(_ event: RunEvent) {
     switch event {
     case .listed(let models, let file):
       for model in models { write(model.json(in: file)) }

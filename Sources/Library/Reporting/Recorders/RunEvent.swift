@@ -1,5 +1,5 @@
 /// An event in a run of the command. Recorders learn everything from these events.
-public indirect enum RunEvent {
+package indirect enum RunEvent {
   /// The models of a file, if only their list was requested.
   case listed([Listing], of: String)
   /// A sweep begins: until `endedSweep`, one model is checked with each combination of constants.
@@ -33,15 +33,15 @@ public indirect enum RunEvent {
   case ended(passed: Int, failed: Int, leftOut: Int = 0)
 
   /// The description of one model that `--list` prints.
-  public struct Listing {
-    public var model: String
-    public var constants: [JSON.Member]
-    public var expectation: String
-    public var isSymmetric: Bool
-    public var isNightly: Bool
+  package struct Listing {
+    package var model: String
+    package var constants: [JSON.Member]
+    package var expectation: String
+    package var isSymmetric: Bool
+    package var isNightly: Bool
     package var isOnlyProved: Bool = false
 
-    public init(model: String, constants: [JSON.Member], expectation: String, isSymmetric: Bool, isNightly: Bool) {
+    package init(model: String, constants: [JSON.Member], expectation: String, isSymmetric: Bool, isNightly: Bool) {
       self.model = model
       self.constants = constants
       self.expectation = expectation
@@ -51,14 +51,14 @@ public indirect enum RunEvent {
   }
 
   /// The information that recorders need in addition to a model's report.
-  public struct Context {
+  package struct Context {
     /// The overridden constants and their values. In a sweep, these are the values of the current combination.
-    public var values: [(name: String, value: String)]
+    package var values: [(name: String, value: String)]
     /// Whether the user chose this model, instead of all models of the file.
-    public var isChosen: Bool
+    package var isChosen: Bool
     /// The commands that replay the counterexample, and that resume a stopped search.
-    public var replayCommand: String?
-    public var resumeCommand: String?
+    package var replayCommand: String?
+    package var resumeCommand: String?
     /// The start of a replay command. Appending a replay token completes it.
     package var replayPrefix = ""
     /// The settings of the model. Nil in shard output from earlier releases.
@@ -66,7 +66,7 @@ public indirect enum RunEvent {
     /// The entry of this run in the ledger, if the command keeps one.
     package var entry: Ledger.Entry?
 
-    public init(
+    package init(
       values: [(name: String, value: String)], isChosen: Bool, replayCommand: String? = nil,
       resumeCommand: String? = nil
     ) {
@@ -77,17 +77,17 @@ public indirect enum RunEvent {
     }
   }
 
-  public struct Replay {
-    public var specification: String
-    public var model: String
-    public var trace: Report.Trace
+  package struct Replay {
+    package var specification: String
+    package var model: String
+    package var trace: Report.Trace
     /// The properties that the execution violates, and the evaluation error at its end.
-    public var violated: [String]
-    public var fault: String?
+    package var violated: [String]
+    package var fault: String?
     /// The file and line of the evaluation error, such as `raft.swift:12`.
     package var faultLocation: String?
 
-    public init(specification: String, model: String, trace: Report.Trace, violated: [String], fault: String?) {
+    package init(specification: String, model: String, trace: Report.Trace, violated: [String], fault: String?) {
       self.specification = specification
       self.model = model
       self.trace = trace
@@ -97,19 +97,19 @@ public indirect enum RunEvent {
   }
 
   /// A model that could not be checked, or a whole file if its models are not known.
-  public struct NotChecked {
-    public var specification: String
-    public var model: String?
-    public var constants: [JSON.Member]
+  package struct NotChecked {
+    package var specification: String
+    package var model: String?
+    package var constants: [JSON.Member]
     /// Constants that were set, and their values.
-    public var values: [(name: String, value: String)]
-    public var exitCode: Int
-    public var message: String
+    package var values: [(name: String, value: String)]
+    package var exitCode: Int
+    package var message: String
     /// The line of `specification` that the message is about.
     package var line: Int?
     package var compileErrors: [CompileError] = []
 
-    public init(
+    package init(
       specification: String, model: String?, constants: [JSON.Member], values: [(name: String, value: String)],
       exitCode: Int, message: String
     ) {
@@ -124,13 +124,13 @@ public indirect enum RunEvent {
 }
 
 /// Records the events of a run in one format, such as text for a terminal or JSON.
-public protocol Recorder: AnyObject {
+package protocol Recorder: AnyObject {
   func record(_ event: RunEvent)
 }
 
 extension [any Recorder] {
   /// Sends the event to each recorder.
-  public func record(_ event: RunEvent) {
+  package func record(_ event: RunEvent) {
     for recorder in self { recorder.record(event) }
   }
 }

@@ -1,27 +1,27 @@
 import DistCheckKernel
 
 /// Prints the text report: the name of each file, followed by the verdict and any counterexample of each model.
-public final class TextRecorder: Recorder {
+package final class TextRecorder: Recorder {
   /// The details that the user wants to see in addition to the verdicts.
-  public struct Options {
+  package struct Options {
     /// Whether traces show whole states, instead of only the changes.
-    public var isFull = false
+    package var isFull = false
     /// Whether to show how often each action was enabled and taken, or the statistics of a simulation.
-    public var showsCoverage = false
+    package var showsCoverage = false
     /// The `Sometimes` properties for which the user has asked for a witness path.
-    public var witnesses: [String] = []
+    package var witnesses: [String] = []
     /// Draws a trace at the given indentation. If this is nil, traces are printed as lists of steps.
-    public var drawing: ((Report.Trace, _ indent: Int) -> [String])?
+    package var drawing: ((Report.Trace, _ indent: Int) -> [String])?
     /// The width that lines should fit.
-    public var columns = 100
+    package var columns = 100
     /// Whether the output ends with the number of models.
-    public var countsModels = true
+    package var countsModels = true
     /// Text that is appended to the line with the model counts, if there is room.
     package var hint = ""
     package var showsPlan: Bool = false
     package var showsProofDetails: Bool = false
 
-    public init() {}
+    package init() {}
   }
 
   private let style: Style
@@ -40,13 +40,13 @@ public final class TextRecorder: Recorder {
     var quantities: [Int: [Quantity]] = [:]
   }
 
-  public init(style: Style, options: Options = Options(), write: @escaping (String) -> Void) {
+  package init(style: Style, options: Options = Options(), write: @escaping (String) -> Void) {
     self.style = style
     self.options = options
     self.write = write
   }
 
-  public func record(_ event: RunEvent) {
+  package func record(_ event: RunEvent) {
     switch event {
     case .listed(let models, let file): list(models, file)
     case .beganSweep(let model, let file, let names):

@@ -16,7 +16,6 @@ struct Declarations {
     "Bool", "Int", "String", "Optional", "Array", "ID", "Bounded", "Subset", "AllValues", "Map", "Table", "Network",
     "Packet", "ValueSet", "Transport", "CrashPoint", "ConsistencyModel", "SessionGuarantee",
     "Equatable", "CaseIterable", "RawRepresentable", "Finite", "Specification", "Variables",
-    "ValuePacket", "ValueSpecification", "ValueVariables",
   ]
   /// Library types whose names a specification may reuse for its own types, provided that it does not also use the
   /// library's.
@@ -83,11 +82,6 @@ struct Declarations {
     switch kind {
     case "extension": return head.unquoted
     case "func": break
-    // The command adds these aliases to a file in which some state has Swift collections. `ValuePacket` is translated
-    // like `Packet`.
-    case "typealias"
-    where owner.isEmpty && ["Specification", "Variables", "Packet"].contains(head) && rest == "\(head) = Value\(head)":
-      break
     case "class" where Self.keywords.contains(head): break
     case "case":
       guard rest.pieces().allSatisfy({ !$0.includes("(") || $0.group("(") != nil }) else { throw Refusal.unknown(line) }

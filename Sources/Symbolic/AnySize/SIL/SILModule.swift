@@ -112,12 +112,12 @@ final class SILModule {
 
   private static let wordsOfLibraryProtocols: [String] = [
     "Comparable", "Hashable", "Strideable", "Numeric", "Arithmetic", "Integer", "Sequence", "Collection", "Expressi",
-    "Iterator", "Convertible", "SetAlgebra", "Choosable", "Layout", "Traversable", "NetworkMessage", "ValueMessage",
+    "Iterator", "Convertible", "SetAlgebra", "Choosable", "Layout", "Traversable", "NetworkMessage",
     "AddressedMessage", "Volatile",
     "codable", "Representable", "_",
   ]
 
-  /// - Parameter requirement: The name with its protocol: `ValueSpecification.actions`.
+  /// - Parameter requirement: The name with its protocol: `Specification.actions`.
   func witness(_ requirement: Substring, of type: SwiftType) throws -> Closure {
     guard
       let symbol = methods(of: requirement.before("."), by: type).first(where: { $0.requirement == requirement })?.thunk

@@ -104,7 +104,7 @@ final class Types {
   func members(of type: SwiftType) throws -> [(name: String, type: SwiftType?)] {
     if type.name == "()" { return type.arguments.enumerated().map { ("\($0)", $1) } }
     if type.name == "Optional" { return [("none", nil), ("some", type.arguments.first)] }
-    if type.name == "Packet" || type.name == "ValuePacket" {
+    if type.name == "Packet" {
       return [("from", type.arguments.first), ("to", type.arguments.first), ("body", type.arguments.last)]
     }
     if type.name.hasPrefix("?") { throw Refusal.ambiguous(type.name.dropFirst()) }

@@ -180,7 +180,7 @@ package final class GenericSystem {
   // MARK: Translation
 
   private func member(_ name: String, _ arguments: [Symbolic]) throws -> Symbolic {
-    try machine.call(.closure(machine.module.witness("ValueSpecification.\(name)", of: type)), arguments)
+    try machine.call(.closure(machine.module.witness("Specification.\(name)", of: type)), arguments)
   }
 
   private func declarations(_ name: String) throws -> [(LibraryCall, Element)] {
@@ -390,7 +390,7 @@ package final class GenericSystem {
   package func source(of lemmas: [String]) -> String {
     """
 
-    protocol InferredLemmas: ValueSpecification { var inferredLemmas: Properties<State> { get } }
+    protocol InferredLemmas: Specification { var inferredLemmas: Properties<State> { get } }
     extension \(type.name): InferredLemmas {
       @PropertiesBuilder<State> var inferredLemmas: Properties<State> {
     \(lemmas.map { "Inductive(\"\") { (s: State) -> Bool in \($0) }\n" }.joined())  }

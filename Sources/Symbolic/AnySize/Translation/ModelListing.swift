@@ -25,7 +25,7 @@ final class ModelListing {
     // Evaluate `models` with every size parameter set to 1, as the command does.
     let listed = SwiftType(name: type.name, arguments: type.arguments.map { _ in SwiftType(name: "1") })
     do {
-      _ = try machine.call(.closure(module.witness("ValueSpecification.models", of: listed)), [.type(listed)])
+      _ = try machine.call(.closure(module.witness("Specification.models", of: listed)), [.type(listed)])
     } catch { hasSkipped = true }
   }
 

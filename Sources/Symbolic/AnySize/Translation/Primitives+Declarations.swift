@@ -36,11 +36,11 @@ extension Primitives {
 
   /// The members that a specification may leave out.
   private mutating func addDefaultMembers() {
-    add(.instance, "ValueSpecification.assumptions ValueSpecification.properties") { _, _ in .array([]) }
-    add(.instance, "ValueSpecification.constraint(_:)") { _, _, _ in .scalar(.yes) }
-    add(.instance, "ValueSpecification.initial") { call, _ in
+    add(.instance, "Specification.assumptions Specification.properties") { _, _ in .array([]) }
+    add(.instance, "Specification.constraint(_:)") { _, _, _ in .scalar(.yes) }
+    add(.instance, "Specification.initial") { call, _ in
       let state = call.machine.types.type("Self.State", ["Self": call.selfType])
-      let initializer = try call.machine.module.witness("ValueVariables.init", of: state)
+      let initializer = try call.machine.module.witness("Variables.init", of: state)
       return .array([Element(try call.machine.call(.closure(initializer), [.type(state)]))])
     }
   }

@@ -5,7 +5,7 @@ extension Primitives {
     addNetworkQueries()
     addNetworkChanges()
 
-    add(.static, "Packet.init(from:to:_:) ValuePacket.init(from:to:_:)") { _, sender, recipient, body in
+    add(.static, "Packet.init(from:to:_:)") { _, sender, recipient, body in
       .packet(from: sender, to: recipient, body)
     }
     add(.static, "Network.init(_:)") { call, transport in

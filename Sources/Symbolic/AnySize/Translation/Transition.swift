@@ -159,7 +159,7 @@ extension Transition {
     }
 
     if hasPacket {
-      guard ["Packet", "ValuePacket"].contains(action.types[2].name) else { throw action.refusal }
+      guard action.types[2].name == "Packet" else { throw action.refusal }
       let node = try machine.types.shape(of: action.types[2].arguments[0])
       message = .record(["from": try unknowns.choose(node), "to": try unknowns.choose(node), "body": message])
     }

@@ -6,7 +6,7 @@ import Synchronization
 /// `DISTCHECK_Z3` can name the library file. Otherwise the folders in `LD_LIBRARY_PATH` are searched in order, followed
 /// by the system's folders. The file name contains a version, so the dynamic loader cannot simply be asked for it by
 /// name.
-public enum SolverLibrary {
+package enum SolverLibrary {
   /// The library is loaded once, and never changed or closed.
   nonisolated(unsafe) private static let loaded = load()
 
@@ -23,7 +23,7 @@ public enum SolverLibrary {
   package static var hasCrashed: Bool { SolverThread.hasCrashed.load(ordering: .relaxed) }
 
   /// The version of Z3, such as `4.8.12`. Nil if the library is not available.
-  public static var version: String? {
+  package static var version: String? {
     typealias GetVersion =
       @convention(c) (
         UnsafeMutablePointer<UInt32>, UnsafeMutablePointer<UInt32>, UnsafeMutablePointer<UInt32>,

@@ -2,18 +2,18 @@ import DistCheckKernel
 
 /// Compares the formulas of a specification with its compiled code. They must agree on which action instances are
 /// enabled, on their successors, and on the values of predicates.
-public struct Agreement {
-  public var reachedStates = 0
-  public var randomStates = 0
-  public var comparisons = 0
+package struct Agreement {
+  package var reachedStates = 0
+  package var randomStates = 0
+  package var comparisons = 0
   /// The number of states that the solver chose so that every branch is taken. They are not counted in `comparisons`.
   package var chosenStates = 0
   /// The actions and properties for which the solver timed out while looking for a state that reaches some branch.
   package var incompleteParts: [String] = []
   /// The first differences that were found.
-  public var differences: [String] = []
+  package var differences: [String] = []
   /// The parts of the specification that could not be translated.
-  public var gaps: [(part: String, reason: String, line: Int?)] = []
+  package var gaps: [(part: String, reason: String, line: Int?)] = []
 
   /// Translates a specification, and tests the formulas against its compiled code.
   ///
@@ -22,7 +22,7 @@ public struct Agreement {
   ///   - randomStates: The number of random states to compare. They need not be reachable.
   ///   - instancesPerAction: If an action has more instances than this, only an evenly spaced sample is compared.
   ///   - isStopped: Polled regularly to find out whether to stop.
-  public static func compare(
+  package static func compare(
     _ system: TransitionSystem, _ program: ProgramCode, reachedStates: Int, randomStates: Int,
     instancesPerAction: Int = 32, isStopped: @escaping () -> Bool = { false }
   ) -> Agreement {

@@ -10,9 +10,9 @@ import DistCheckKernel
 ///
 /// Complexity: quadratic in the number of instances, with fixed limits on the number of states tried and of SMT
 /// queries.
-public struct StepAnalysis {
+package struct StepAnalysis {
   /// The reason why the search cannot be reduced.
-  public enum Obstacle: Error {
+  package enum Obstacle: Error {
     case untranslatable(part: String, reason: String, line: Int?)
     /// The compiled code contradicts the analysis in some state.
     case disagreement(String)
@@ -42,7 +42,7 @@ public struct StepAnalysis {
   /// - Parameters:
   ///   - system: A system without a fault budget.
   ///   - isStopped: Called periodically to ask whether to give up.
-  public static func relation(
+  package static func relation(
     of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) throws(Obstacle) -> StepRelation {
     var analysis = StepAnalysis(system, program, isStopped)

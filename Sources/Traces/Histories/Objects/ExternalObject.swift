@@ -5,7 +5,7 @@ import DistCheckLogs
 ///
 /// Operations and states are identified by numbers. The library stores what the numbers stand for, so only one thread
 /// may use it at a time.
-public protocol ExternalObject: AnyObject, Sendable {
+package protocol ExternalObject: AnyObject, Sendable {
   /// The name of the type in reports.
   var name: String { get }
 
@@ -25,7 +25,7 @@ public protocol ExternalObject: AnyObject, Sendable {
 
 extension RecordedHistory {
   /// Decodes the operations with a user-defined data type. Identical calls with identical results share one id.
-  public mutating func use(_ object: any ExternalObject) throws(LogError) {
+  package mutating func use(_ object: any ExternalObject) throws(LogError) {
     var known: [WrittenCall: DecodedCall] = [:]
     try use(object, &known)
   }

@@ -3,9 +3,9 @@
 /// Any object can be checked for linearizability and sequential consistency. The other models apply only to registers
 /// that are read and written. Each check documents its definition and source, and `Tests/Oracles/consistency.py` has
 /// the definitions in their shortest form.
-public struct ObjectChecks {
+package struct ObjectChecks {
   /// All consistency models for non-transactional histories, with the stronger ones first.
-  public static let models = [
+  package static let models = [
     "linearizable", "sequential", "causal-memory", "causal-convergence", "processor", "causal", "pram", "cache",
     "regular",
     "safe", "eventual", "read-your-writes", "monotonic-reads", "writes-follow-reads", "monotonic-writes",
@@ -13,12 +13,12 @@ public struct ObjectChecks {
 
   private static let onlyRegisters: String = "this model is only defined for read/write registers"
 
-  public init() {}
+  package init() {}
 
   /// Whether a history satisfies a model.
   ///
   /// - Parameter isStopped: Polled periodically to find out whether to give up.
-  public func verdict(
+  package func verdict(
     of history: RecordedHistory, for model: ConsistencyModel, isStopped: () -> Bool = { false }
   ) -> Verdict {
     guard let objects = ObjectHistory(history) else {
@@ -37,7 +37,7 @@ public struct ObjectChecks {
 
   /// The smallest k such that each read could have returned one of the last k versions. It is 1 if the history is
   /// linearizable.
-  public func versionsStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
+  package func versionsStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
     guard let objects = ObjectHistory(history), objects.hasRegisters else { return .unknown(Self.onlyRegisters) }
     return StalenessCheck(objects: objects).versionsStale(isStopped: isStopped)
   }
@@ -46,7 +46,7 @@ public struct ObjectChecks {
   /// history is linearizable.
   ///
   /// The result is in the unit of the history's times, or in events if it has none.
-  public func timeStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
+  package func timeStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
     guard let objects = ObjectHistory(history), objects.hasRegisters else { return .unknown(Self.onlyRegisters) }
     return StalenessCheck(objects: objects).timeStale(isStopped: isStopped)
   }
@@ -56,7 +56,7 @@ public struct ObjectChecks {
   ///
   /// If no set has all four, the history does not show which guarantee was broken. The result is nil if the sets could
   /// not be determined.
-  public func sessionGuaranteesTogether(
+  package func sessionGuaranteesTogether(
     of history: RecordedHistory, isStopped: () -> Bool = { false }
   ) -> [[ConsistencyModel]]? {
     guard let objects = ObjectHistory(history), objects.hasRegisters,

@@ -1,5 +1,5 @@
 /// A bound on how old values were when they were read.
-public enum Staleness: Equatable, Sendable {
+package enum Staleness: Equatable, Sendable {
   case atMost(Int)
   /// A read returned a value that had not been written by then.
   case unbounded

@@ -5,10 +5,10 @@ import DistCheckRuntime
 ///
 /// All strings share one byte array, indexed by a hash table, so ten million strings take about 250 MB. Small integers,
 /// which are the most common values, bypass the hash table and are looked up directly in an array.
-public struct Names: Sendable {
+package struct Names: Sendable {
   /// The id of the initial value, which files write as null or nil.
-  public static let none: Int32 = -1
-  public static let unknown: Int32 = -2
+  package static let none: Int32 = -1
+  package static let unknown: Int32 = -2
 
   static func isValue(_ id: Int32) -> Bool { id >= 0 }
 
@@ -39,11 +39,11 @@ public struct Names: Sendable {
   /// The display text for ``none``, which represents the initial value.
   var initialText = "nil"
 
-  public init() {}
+  package init() {}
 
-  public var count: Int { ends.count }
+  package var count: Int { ends.count }
 
-  public mutating func number(of text: String) -> Int32 {
+  package mutating func number(of text: String) -> Int32 {
     var text = text
     return text.withUTF8 { number(of: UnsafeRawBufferPointer($0)) }
   }
@@ -127,7 +127,7 @@ public struct Names: Sendable {
     return needsQuotes ? JSON.string(text).description : text
   }
 
-  public subscript(number: Int32) -> String {
+  package subscript(number: Int32) -> String {
     if number < 0 { return number == Self.none ? initialText : "?" }
     // A history that was built in code may have no strings for its values, so fall back on the id.
     guard number < count else { return String(number) }

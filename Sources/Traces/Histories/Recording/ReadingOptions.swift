@@ -1,10 +1,10 @@
 /// The user's settings for reading a file. The reader infers those that are not given.
-public struct ReadingOptions: Sendable {
+package struct ReadingOptions: Sendable {
   /// The event fields that the reader recognises.
-  public enum Field: String, CaseIterable, Sendable { case process, type, f, key, value, time, final }
+  package enum Field: String, CaseIterable, Sendable { case process, type, f, key, value, time, final }
 
   /// Whether each value is a pair of a key and a value, as `jepsen.independent` writes them.
-  public enum Keys: String, CaseIterable, Sendable { case pairs, none }
+  package enum Keys: String, CaseIterable, Sendable { case pairs, none }
 
   /// How to read the cells of a CSV file that look like numbers, Booleans, nil or collections. In other files, `text`
   /// makes a number equal to the string with its digits.
@@ -23,24 +23,24 @@ public struct ReadingOptions: Sendable {
     }
   }
 
-  public var type: RecordedHistory.ObjectType?
-  public var workload: RecordedHistory.Workload?
+  package var type: RecordedHistory.ObjectType?
+  package var workload: RecordedHistory.Workload?
   /// The initial value of registers, counters and accounts, in JSON or EDN.
-  public var initial: String?
-  public var keys: Keys?
+  package var initial: String?
+  package var keys: Keys?
   package var cells: Cells?
   package var versions: VersionOptions = VersionOptions()
   /// The unit of the times that are numbers.
   package var timeUnit: TimeUnit?
   /// The names that the file uses for fields. ``absent`` means that the file has no such field.
-  public var fields: [Field: String] = [:]
+  package var fields: [Field: String] = [:]
   package var roles: [Role: String] = [:]
   /// Maps the function names in the file to those in ``functionNames``.
-  public var functions: [String: String] = [:]
+  package var functions: [String: String] = [:]
   /// The names in the file, in lower case, of the functions that write only to a missing key.
   var creations: Set<String> = []
   /// The functions and processes whose events are ignored, and the fields of replies that are ignored.
-  public var ignored: Set<String> = []
+  package var ignored: Set<String> = []
   /// The functions whose replies are plain acknowledgements, and carry no result.
   package var acknowledged: Set<String> = []
   /// Rules that classify an error by a substring of its message. The longest matching substring wins.
@@ -66,14 +66,14 @@ public struct ReadingOptions: Sendable {
   /// also have written values that other lines write.
   package var mayBeTruncated: Bool = false
   /// Whether a bank lets its accounts be overdrawn.
-  public var allowsNegativeBalances = false
+  package var allowsNegativeBalances = false
   /// The consistency models that will be checked. They break the tie if several data types match the file equally well.
-  public var models: [ConsistencyModel] = []
+  package var models: [ConsistencyModel] = []
 
-  public static let absent = "none"
-  public static let functionNames = Function.allCases.map { "\($0.name)" }
+  package static let absent = "none"
+  package static let functionNames = Function.allCases.map { "\($0.name)" }
 
-  public init(type: RecordedHistory.ObjectType? = nil) { self.type = type }
+  package init(type: RecordedHistory.ObjectType? = nil) { self.type = type }
 
   static func initialOption(_ literal: String) -> String {
     guard literal.count <= 100 else { return "--initial VALUE" }
@@ -117,7 +117,7 @@ public struct ReadingOptions: Sendable {
 
 extension RecordedHistory {
   /// The workloads whose operations cannot be represented as a ``Call``. Such a history does not use ``type``.
-  public enum Workload: String, CaseIterable, Sendable {
+  package enum Workload: String, CaseIterable, Sendable {
     case uniqueIDs = "unique-ids"
     /// A log with offsets, to which producers send and which consumers poll.
     case kafka
@@ -129,16 +129,16 @@ extension RecordedHistory {
   enum Service: String { case echo, etcd }
 
   /// Describes how the file was interpreted, for the report.
-  public struct Reading: Sendable {
+  package struct Reading: Sendable {
     /// Where the keys come from, such as `field key` or `pairs`. It is nil if the history has only one object, or
     /// consists of transactions.
-    public var keys: String?
+    package var keys: String?
     /// The field that names the process; nil if the format has no fields, or if the file names no process.
-    public var processField: String?
+    package var processField: String?
     /// The initial value of the objects, as the report shows it. It is nil for types whose initial value is fixed.
-    public var initial: String?
+    package var initial: String?
     /// The line at which a signal or the time limit stopped the reader; nil if the whole file was read.
-    public var stoppedAtLine: Int?
+    package var stoppedAtLine: Int?
   }
 
   /// An alternative interpretation of an ambiguous file. A verdict is reported only if both interpretations agree.

@@ -12,7 +12,7 @@ extension RecordedHistory {
   ///   - isStopped: Polled periodically. If it returns true, the history has only the part read so far, and its
   ///     ``reading`` says so.
   /// - Throws: `LogError`, with the file and line, if the file is not a history.
-  public init(
+  package init(
     reading path: String, name: String? = nil, options: ReadingOptions, isStopped: @escaping () -> Bool = { false }
   ) throws(LogError) {
     try self.init(joining: [(path, name ?? path)], name: name ?? path, options: options, isStopped: isStopped)
@@ -82,19 +82,19 @@ extension RecordedHistory {
   /// Reads a history, optionally with an explicit data type.
   ///
   /// - Parameter type: The type of object, if it should not be inferred from the operations.
-  public init(
+  package init(
     reading path: String, name: String? = nil, type: ObjectType? = nil, isStopped: @escaping () -> Bool = { false }
   ) throws(LogError) {
     try self.init(reading: path, name: name, options: ReadingOptions(type: type), isStopped: isStopped)
   }
 
   /// Reads a history from a string, which is convenient for tests.
-  public init(parsing text: String, options: ReadingOptions) throws(LogError) {
+  package init(parsing text: String, options: ReadingOptions) throws(LogError) {
     let input = RepeatableInput(bytes: Array(text.utf8) + [10], name: "text")
     self = try LayoutReader(HistorySource(name: "text", files: [.input(input)]) { false }, options).history()
   }
 
-  public init(parsing text: String, type: ObjectType? = nil) throws(LogError) {
+  package init(parsing text: String, type: ObjectType? = nil) throws(LogError) {
     try self.init(parsing: text, options: ReadingOptions(type: type))
   }
 }

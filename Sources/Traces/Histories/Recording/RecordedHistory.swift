@@ -3,23 +3,23 @@
 /// Values, keys and processes are stored as integer ids, which ``Names`` maps back to strings. Real time is the order
 /// of the events: `begin` and `end` are indices in that order. An operation with unknown outcome has no end, and a
 /// failed operation did not happen.
-public struct RecordedHistory: Sendable {
-  public enum Outcome: Sendable { case ok, failed, unknown }
+package struct RecordedHistory: Sendable {
+  package enum Outcome: Sendable { case ok, failed, unknown }
 
   /// The process, time and outcome of an operation or a transaction.
-  public struct Span: Sendable {
+  package struct Span: Sendable {
     /// The process. Processes are numbered from 0, in the order of their first events.
-    public var process: Int32
-    public var begin: Int32
+    package var process: Int32
+    package var begin: Int32
     /// The index of the completion, or `Int32.max` if the outcome is unknown.
-    public var end: Int32
-    public var outcome: Outcome
+    package var end: Int32
+    package var outcome: Outcome
     /// The line of the file in which the operation begins.
-    public var line: Int32
+    package var line: Int32
     /// Whether the operation ran after the replicas had time to converge, like the final reads of a Jepsen test.
-    public var isFinal = false
+    package var isFinal = false
 
-    public init(process: Int32, begin: Int32, end: Int32, outcome: Outcome, line: Int32) {
+    package init(process: Int32, begin: Int32, end: Int32, outcome: Outcome, line: Int32) {
       self.process = process
       self.begin = begin
       self.end = end
@@ -29,16 +29,16 @@ public struct RecordedHistory: Sendable {
   }
 
   /// An operation on one object, or on one key of a store.
-  public struct Operation: Sendable {
-    public var span: Span
+  package struct Operation: Sendable {
+    package var span: Span
     /// The key's number in ``RecordedHistory/keys``. If there is only one object, its name is empty.
-    public var key: Int32
-    public var call: Call
+    package var key: Int32
+    package var call: Call
     /// The result: `Names.unknown` if it is unknown, and `Names.none` if the operation returns nothing.
     ///
     /// For a read of a set, it is the index of the elements in ``RecordedHistory/lists``, or `Names.none` for the empty
     /// set. For `contains`, it is 1 or 0.
-    public var result: Int32
+    package var result: Int32
     /// What the reply says about the update, if anything: 1 if it changed the object, and 0 if it did not. For a
     /// counter, this is the index of the new total in `names`.
     var answer: Int32 = Names.none
@@ -50,7 +50,7 @@ public struct RecordedHistory: Sendable {
     /// Whether the store answered that the condition on the version was false.
     var isRefused: Bool { condition != nil && answer == 0 }
 
-    public init(span: Span, key: Int32, call: Call, result: Int32) {
+    package init(span: Span, key: Int32, call: Call, result: Int32) {
       self.span = span
       self.key = key
       self.call = call
@@ -58,7 +58,7 @@ public struct RecordedHistory: Sendable {
     }
   }
 
-  public enum Call: Hashable, Sendable {
+  package enum Call: Hashable, Sendable {
     case read
     case write(Int32)
     case compareAndSet(expected: Int32, new: Int32)
@@ -78,39 +78,39 @@ public struct RecordedHistory: Sendable {
   }
 
   /// A group of reads and writes that a store should execute atomically.
-  public struct Transaction: Sendable {
-    public var span: Span
+  package struct Transaction: Sendable {
+    package var span: Span
     /// The transaction's range in ``RecordedHistory/accesses``.
-    public var accesses: Range<Int32>
+    package var accesses: Range<Int32>
 
-    public init(span: Span, accesses: Range<Int32>) {
+    package init(span: Span, accesses: Range<Int32>) {
       self.span = span
       self.accesses = accesses
     }
   }
 
-  public struct Access: Sendable {
-    public enum Kind: UInt8, Sendable {
+  package struct Access: Sendable {
+    package enum Kind: UInt8, Sendable {
       case read, write, append
       /// Adds an amount to an account's balance. This occurs only in the bank workload.
       case increase
     }
 
-    public var kind: Kind
-    public var key: Int32
+    package var kind: Kind
+    package var key: Int32
     /// The value that was written or read; `Names.none` for the initial value. For a read of a list, its index in
     /// ``lists``. It is `Names.unknown` if the transaction's outcome is unknown and the result of the read was not
     /// recorded.
-    public var value: Int32
+    package var value: Int32
 
-    public init(kind: Kind, key: Int32, value: Int32) {
+    package init(kind: Kind, key: Int32, value: Int32) {
       self.kind = kind
       self.key = key
       self.value = value
     }
   }
 
-  public enum Content: Sendable {
+  package enum Content: Sendable {
     case operations([Operation])
     /// Reads and writes of registers.
     case registerTransactions([Transaction])
@@ -119,7 +119,7 @@ public struct RecordedHistory: Sendable {
   }
 
   /// The type of object, as `--type` names it.
-  public enum ObjectType: String, CaseIterable, Sendable {
+  package enum ObjectType: String, CaseIterable, Sendable {
     case register
     /// A store of strings that supports `append`. Each key begins with the empty string, which is `Names.none`.
     case kv
@@ -133,28 +133,28 @@ public struct RecordedHistory: Sendable {
     case bank
   }
 
-  public var type: ObjectType
-  public var content: Content
+  package var type: ObjectType
+  package var content: Content
   /// The accesses of all transactions, concatenated.
-  public var accesses: [Access] = []
+  package var accesses: [Access] = []
   /// Lists that transactions read, and sets that were read.
-  public var lists: [[Int32]] = []
+  package var lists: [[Int32]] = []
   /// Whether `begin` and `end` can be compared across processes. Some file formats record only each process's program
   /// order.
-  public var hasRealTime = true
+  package var hasRealTime = true
   /// The time of each event, by index, in nanoseconds; empty if the file has no times.
-  public var times: [Int64] = []
+  package var times: [Int64] = []
   /// Maps value ids to their strings.
-  public var names = Names()
+  package var names = Names()
   /// Maps key ids to their strings.
-  public var keys = Names()
+  package var keys = Names()
   /// The names of the processes.
-  public var processes = Names()
+  package var processes = Names()
   /// Remarks on how the file was interpreted, one sentence each.
-  public var remarks: [String] = []
+  package var remarks: [String] = []
 
-  public internal(set) var reading = Reading()
-  public internal(set) var workload: Workload?
+  package internal(set) var reading = Reading()
+  package internal(set) var workload: Workload?
 
   /// The parts of the file that no check covers, except for those that the user has accepted.
   var gaps: [HistoryGap] = []
@@ -193,9 +193,9 @@ public struct RecordedHistory: Sendable {
   var sharedValues: SharedValues?
 
   /// The type as `--type` and the report name it.
-  public var typeName: String { service?.rawValue ?? workload?.rawValue ?? type.rawValue }
+  package var typeName: String { service?.rawValue ?? workload?.rawValue ?? type.rawValue }
 
-  public init(_ type: ObjectType, _ content: Content) {
+  package init(_ type: ObjectType, _ content: Content) {
     self.type = type
     self.content = content
   }

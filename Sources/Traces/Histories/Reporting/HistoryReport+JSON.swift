@@ -2,7 +2,7 @@ import DistCheckJSON
 
 extension HistoryReport {
   /// The report as one JSON object on one line. `Documentation/JSON.md` describes its fields.
-  public var json: String {
+  package var json: String {
     JSON.object([
       "schema": 1,
       "history": .string(file),

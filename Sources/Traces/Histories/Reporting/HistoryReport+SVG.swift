@@ -5,7 +5,7 @@ extension HistoryReport {
   /// time.
   ///
   /// The picture is self-contained, and has colours for both light and dark backgrounds.
-  public var svg: String {
+  package var svg: String {
     var picture = Picture()
     picture.heading("\(file): \(conclusion)")
     let boundaries = boundaries

@@ -2,17 +2,17 @@ import DistCheckRuntime
 
 extension HistoryReport {
   /// The role of a part of the text, which selects its colour.
-  public enum Emphasis: Sendable { case name, good, bad, doubtful, faint }
+  package enum Emphasis: Sendable { case name, good, bad, doubtful, faint }
 
   static let maxLines = 40
 
   /// The report as text. It has at most forty lines before its list of anomalies.
-  public func text(_ style: (Emphasis, String) -> String = { $1 }) -> [String] { text(style, after: nil) }
+  package func text(_ style: (Emphasis, String) -> String = { $1 }) -> [String] { text(style, after: nil) }
 
   /// Formats the report as lines of text.
   ///
   /// - Parameter early: The report of the first violation, if that has been printed. Its explanation is not repeated.
-  public func text(_ style: (Emphasis, String) -> String, after early: HistoryReport?) -> [String] {
+  package func text(_ style: (Emphasis, String) -> String, after early: HistoryReport?) -> [String] {
     var lines = ["\(style(.name, file)): \(headline(style))"]
     lines.append("  " + reading)
     for remark in history.remarks { lines.append("  " + style(.faint, remark)) }

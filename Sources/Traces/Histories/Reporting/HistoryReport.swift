@@ -1,21 +1,21 @@
 /// The result of checking one file: which consistency models hold, which do not, and why.
-public struct HistoryReport: Sendable {
+package struct HistoryReport: Sendable {
   /// The file, as the user named it.
-  public var file: String
-  public var history: RecordedHistory
-  public var lattice: Lattice
+  package var file: String
+  package var history: RecordedHistory
+  package var lattice: Lattice
   /// One finding for each model, the strongest first. If the user named models, only those are included.
-  public var findings: [HistoryCheck.Finding]
+  package var findings: [HistoryCheck.Finding]
   /// Whether the user selected specific consistency models to check.
-  public var isSelective: Bool
-  public var seconds: Double
+  package var isSelective: Bool
+  package var seconds: Double
   /// Further remarks, one sentence each.
-  public var notes: [String] = []
+  package var notes: [String] = []
   /// Each kind of anomaly that was found. If the user named isolation levels, only the anomalies that those levels
   /// forbid are included.
-  public var anomalies: [Anomaly] = []
+  package var anomalies: [Anomaly] = []
   /// Set if a verdict depends on an ambiguity in the file. It describes the ambiguity and the option that resolves it.
-  public var refusal: String?
+  package var refusal: String?
   /// The parts of the file that were not checked, and the ambiguities that affect a verdict.
   package var gaps: [HistoryGap] = []
   /// Whether the user could get a verdict by passing options that accept all unchecked parts of the file.
@@ -24,7 +24,7 @@ public struct HistoryReport: Sendable {
   /// Whether the report has only the first violation, while other models are still being checked.
   var isEarly = false
 
-  public init(
+  package init(
     file: String, history: RecordedHistory, lattice: Lattice, findings: [HistoryCheck.Finding],
     isSelective: Bool = false, seconds: Double
   ) {
@@ -36,7 +36,7 @@ public struct HistoryReport: Sendable {
     self.seconds = seconds
   }
 
-  public enum Summary: String, Sendable {
+  package enum Summary: String, Sendable {
     /// Every consistency model that was checked holds.
     case holds
     case violated
@@ -46,7 +46,7 @@ public struct HistoryReport: Sendable {
     case empty
   }
 
-  public var summary: Summary {
+  package var summary: Summary {
     if history.reading.stoppedAtLine != nil { return .inconclusive }
     if history.count == 0 { return .empty }
     if findings.contains(where: { $0.verdict.violation != nil }) { return .violated }
@@ -64,7 +64,7 @@ public struct HistoryReport: Sendable {
   }
 
   /// Whether any check was stopped before it reached a verdict.
-  public var isStopped: Bool { findings.contains(where: \.isStopped) }
+  package var isStopped: Bool { findings.contains(where: \.isStopped) }
 
   /// A violation, together with the weakest consistency models that it violates.
   struct Boundary {

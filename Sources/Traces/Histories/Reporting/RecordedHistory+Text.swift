@@ -1,17 +1,17 @@
 /// Formats operations for display, such as `write x = 4 → ok` or `read x → 3`.
 extension RecordedHistory {
   /// The number of operations or transactions.
-  public var count: Int {
+  package var count: Int {
     switch content {
     case .operations(let operations): operations.count
     case .registerTransactions(let transactions), .listTransactions(let transactions): transactions.count
     }
   }
 
-  public var hasTransactions: Bool { if case .operations = content { false } else { true } }
+  package var hasTransactions: Bool { if case .operations = content { false } else { true } }
 
   /// The process, timing and outcome of the operation or transaction at `index`.
-  public func span(_ index: Int) -> Span {
+  package func span(_ index: Int) -> Span {
     switch content {
     case .operations(let operations): operations[index].span
     case .registerTransactions(let transactions), .listTransactions(let transactions): transactions[index].span
@@ -107,7 +107,7 @@ extension RecordedHistory {
   }
 
   /// Formats an operation on one line, omitting any accesses that do not fit in `limit` characters.
-  public func line(_ operation: Int, limit: Int = 90, keys: Set<Int32> = []) -> String {
+  package func line(_ operation: Int, limit: Int = 90, keys: Set<Int32> = []) -> String {
     let listing = listing(operation, keys: keys)
     var line = listing.items[0]
     for (index, item) in listing.items.enumerated().dropFirst() {

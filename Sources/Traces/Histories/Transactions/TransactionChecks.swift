@@ -1,8 +1,8 @@
 /// Checks recorded transactions against isolation levels.
-public struct TransactionChecks {
-  public init() {}
+package struct TransactionChecks {
+  package init() {}
 
-  public func verdict(
+  package func verdict(
     of history: RecordedHistory, for model: ConsistencyModel, isStopped: () -> Bool = { false }
   ) -> Verdict {
     guard let level = IsolationLevel(named: model.name) else {
@@ -14,7 +14,7 @@ public struct TransactionChecks {
     return verdict(relations, level, isStopped)
   }
 
-  public func verdicts(
+  package func verdicts(
     of history: RecordedHistory, isStopped: () -> Bool = { false }
   ) -> [(model: ConsistencyModel, verdict: Verdict)] {
     guard let relations = HistoryRelations(history, isStopped: isStopped) else { return [] }

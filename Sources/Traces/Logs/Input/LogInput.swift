@@ -3,13 +3,13 @@ import DistCheckSystem
 /// Reads the lines of a file in constant memory, as UTF-8.
 ///
 /// Compression and UTF-16 are detected from the first bytes of the file.
-public final class LogInput {
+package final class LogInput {
   /// The file's name, as the user gave it.
-  public let name: String
+  package let name: String
   /// The number of the line that was read last, from 1.
-  @exclusivity(unchecked) public private(set) var line = 0
+  @exclusivity(unchecked) package private(set) var line = 0
   /// Whether the most recent line ended the file without a newline.
-  @exclusivity(unchecked) public private(set) var isUnfinished = false
+  @exclusivity(unchecked) package private(set) var isUnfinished = false
   /// The compression formats and text encodings that were detected, such as `gzip` and `UTF-16`.
   private(set) var encodings: [String] = []
 
@@ -43,7 +43,7 @@ public final class LogInput {
   ///   - path: A file, or a named pipe.
   ///   - name: The file's name in error messages.
   ///   - isStopped: Polled while the reader waits for input.
-  public convenience init(path: String, name: String, isStopped: @escaping () -> Bool = { false }) throws(LogError) {
+  package convenience init(path: String, name: String, isStopped: @escaping () -> Bool = { false }) throws(LogError) {
     try self.init(path: path, name: name, spool: nil, isStopped: isStopped)
   }
 
@@ -73,7 +73,7 @@ public final class LogInput {
   func close() { source = ClosedSource() }
 
   /// The next line without its line ending; nil at the end, or if reading was stopped.
-  public func next() throws(LogError) -> ArraySlice<UInt8>? { try nextBytes().map { ArraySlice($0) } }
+  package func next() throws(LogError) -> ArraySlice<UInt8>? { try nextBytes().map { ArraySlice($0) } }
 
   /// Returns the next line without copying it. The bytes are valid until the next call.
   package func nextBytes() throws(LogError) -> UnsafeRawBufferPointer? {

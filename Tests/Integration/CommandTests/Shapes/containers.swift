@@ -1,4 +1,4 @@
-import DistCheckSwift
+import DistCheck
 
 /// Applies seeded operations to the library's containers, and compares the contents with those of a plain array.
 ///
@@ -25,7 +25,7 @@ struct Containers: Specification {
   }
 
   /// The command refuses a generic struct that it recognises as a specification.
-  typealias GenericSpecification = ValueSpecification
+  typealias GenericSpecification = Specification
 
   struct Comparison<Subject: TestedContainer>: GenericSpecification {
     struct State {
@@ -198,7 +198,7 @@ extension Containers {
     var code: Int { content.code }
   }
 
-  struct Letter<Content>: ValueMessage {
+  struct Letter<Content>: NetworkMessage {
     var content: Content
     var link: Int { 0 }
   }

@@ -97,11 +97,6 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   @Option(
     help: ArgumentHelp(
-      "Has no effect. It is accepted so that older scripts work.", valueName: "when", visibility: .hidden))
-  var sieve: ShortcutUse?
-
-  @Option(
-    help: ArgumentHelp(
       """
       When to use the transition cache and the step cache, which look up steps instead of recomputing them: auto (as \
       long as they save time), always or never. This affects only the speed.
@@ -276,7 +271,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       Setting(.fewestFaults, fewestFaults, .search, .shared, .detailed),
       Setting(.reduce, reduce, .search, .shared), Setting(.minimize, minimize, .search, .saved, .free),
       Setting(.anyMessages, anyMessages, .search, .shared),
-      Setting(.whyLarge, whyLarge, .search, .detailed), Setting(.sieve, sieve, .search),
+      Setting(.whyLarge, whyLarge, .search, .detailed),
       Setting(.keepLateRequests, keepLateRequests, .search, .shared, .saved),
       Setting(.noRewrite, rewrite.noRewrite, .search, .saved, .free),
       Setting(.networkSets, networkSets, .search), Setting(.tables, tables, .search),
@@ -429,7 +424,7 @@ extension CheckCommand: GroupsOptions {
       .distributed,
     ],
     "THE ENGINE": [
-      .optimize, .noRewrite, .networkSets, .tables, .sieve, .storage, .selfCheck, .noSelfCheck, .keepLateRequests,
+      .optimize, .noRewrite, .networkSets, .tables, .storage, .selfCheck, .noSelfCheck, .keepLateRequests,
     ],
   ]
 }

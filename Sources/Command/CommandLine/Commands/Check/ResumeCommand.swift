@@ -27,10 +27,13 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     help: ArgumentHelp("When to use the transition cache. (default: auto)", valueName: "when", visibility: .hidden))
   var tables: ShortcutUse?
 
-  @Option(
-    help: ArgumentHelp(
-      "Has no effect. It is accepted so that older scripts work.", valueName: "when", visibility: .hidden))
-  var sieve: ShortcutUse?
+  @Flag(
+    help: """
+      Accept a specification that has been edited since the checkpoint was written. The stored states are not explored \
+      again, so the edit must not change what any step or property does.
+      """
+  )
+  var edited: Bool = false
 
   @Flag(
     help: """
@@ -62,6 +65,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
 
   func run() async throws {
     let checkpoint = try SavedSearch(folder: folder, isTrusted: trust)
+    if checkpoint.isEdited { try acceptEdit(of: checkpoint.path) }
     var check = try CheckCommand.parse(checkpoint.arguments + ["--", checkpoint.path])
     check.resumeFrom = folder
     check.resumesWithoutDeadlocks = mayStopAnywhere
@@ -86,6 +90,18 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
       )
     }
     try await check.run()
+  }
+
+  /// The search itself still compares the constants, the layout, the initial states and the names of the actions and
+  /// properties. It cannot compare their code.
+  private func acceptEdit(of path: String) throws(CommandError) {
+    guard edited else {
+      throw CommandError(
+        .usage,
+        "\(folder): the checkpoint belongs to another version of \(path); if your edit has not changed what any step or "
+          + "property does, add --edited")
+    }
+    Terminal.complain("\(folder): the verdict assumes that the edit of \(path) has not changed any step or property")
   }
 }
 

@@ -10,9 +10,10 @@ struct SavedSearch {
   /// The arguments of `distcheck check`, except for the path.
   var arguments: [String]
   var isOfFirstFormat: Bool
+  /// Whether the text of the specification differs from the one that the search began with.
+  var isEdited: Bool
 
-  /// - Throws: `CommandError` if there is no checkpoint, if it belongs to another user, or if the specification has
-  ///   changed.
+  /// - Throws: `CommandError` if there is no checkpoint, or if it belongs to another user.
   init(folder: String, isTrusted: Bool) throws(CommandError) {
     let notes: [String]
     do throws(FileError) {
@@ -31,9 +32,7 @@ struct SavedSearch {
     for path in [path] + companions where !FileManager.default.isReadableFile(atPath: path) {
       throw CommandError(.usage, "\(folder): the checkpoint belongs to \(path), which cannot be read")
     }
-    guard (try? SpecificationFile(path: path, with: companions))?.fingerprint == notes[1] else {
-      throw CommandError(.usage, "\(folder): the checkpoint belongs to another version of \(path)")
-    }
+    isEdited = (try? SpecificationFile(path: path, with: companions))?.fingerprint != notes[1]
   }
 
   enum Fit {

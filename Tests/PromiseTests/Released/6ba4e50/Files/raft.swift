@@ -170,12 +170,12 @@ struct Raft<let servers: Int>: Specification {
 
     /// The next entry for server j; none when it has them all, which makes a heartbeat.
     func appendEntriesRequest(from i: Server, to j: Server) -> Packet<Server, Message> {
-      let prevLogIndex = nextIndex[i][j] - 1
+      let prevLogIndex = Index(nextIndex[i][j] - 1)
       var entries = Log<1, Term>()
-      if prevLogIndex < lastIndex(i) { entries.append(term(i, at: prevLogIndex + 1)) }
+      if prevLogIndex < lastIndex(i) { entries.append(term(i, at: Index(prevLogIndex + 1))) }
       let request = AppendEntriesRequest(
         term: currentTerm[i], prevLogIndex: prevLogIndex, prevLogTerm: term(i, at: prevLogIndex), entries: entries,
-        commitIndex: min(commitIndex[i], prevLogIndex + entries.count))
+        commitIndex: min(commitIndex[i], Index(prevLogIndex + entries.count)))
       return Packet(from: i, to: j, .appendEntriesRequest(request))
     }
 

@@ -1,0 +1,2 @@
+// `import DistCheckSwift` means the same as `import DistCheck`.
+@_exported import DistCheck

@@ -1,1 +1,0 @@
-../../Specs/Companions/raft-compatibility.swift

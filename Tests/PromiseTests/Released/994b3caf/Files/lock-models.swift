@@ -1,5 +1,0 @@
-import DistCheck
-
-extension Lock {
-  @ModelsBuilder static var models: Models { Model("two", Lock<2>()) }
-}
