@@ -44,10 +44,10 @@ import Testing
   /// An error in one file does not keep the others from being checked.
   @Test func severalPaths() async throws {
     try workspace.write("counter.swift", Fixture.counter())
-    try workspace.write("bad.swift", "struct A: Specification {}\n")
+    try workspace.write("bad.swift", "import DistCheck\nstruct A: Specification {}\n")
     let outcome = try await workspace.run("bad.swift", "missing.swift", "counter.swift")
     #expect(outcome.code == 65)
-    #expect(outcome.errors.contains("bad.swift:1:8: error: "))
+    #expect(outcome.errors.contains("bad.swift:2:8: error: "))
     #expect(
       outcome.errors.hasSuffix(
         "distcheck: bad.swift: does not compile\ndistcheck: missing.swift: no such file or folder\n"))
