@@ -47,7 +47,7 @@ let package = Package(
     .module("Engine/Temporal", uses: ["Graphs"]),
     .module("Engine/Kernel", uses: ["CEngine", "Runtime", "System", "Temporal"]),
     .module("Engine/Symmetry", uses: ["CEngine", "Kernel", "Runtime"]),
-    .module("Engine/Tables", uses: ["CEngine", "Kernel", "Runtime", "Symmetry", "System"]),
+    .module("Engine/Tables", uses: ["CEngine", "Graphs", "Kernel", "Runtime", "Symmetry", "System", "Temporal"]),
     .module("Engine/Saturation", uses: ["CEngine", "Kernel", "Runtime", "Symmetry", "System"]),
     .module("Engine/StateSpace", uses: ["CEngine", "Graphs", "Kernel", "Runtime", "Temporal"]),
     .module("Engine/Scenarios", uses: ["CEngine", "Kernel"]),

@@ -38,7 +38,7 @@ import Testing
     let system = try Networks().lowered()
     let control = UnsafeMutablePointer<SearchControl>.filled(with: SearchControl())
     defer { control.deallocate() }
-    let model = try SetModel(system, NetworkSetOptions(), control, maxBytes: 1 << 28)
+    let model = try SetModel(system, NetworkSetOptions(), control, fairness: nil, maxBytes: 1 << 28)
     _ = try #require(model.learner.content(of: system.initialStates[0]))
     let diagrams = model.diagrams
     let facts = diagrams.messages.facts
@@ -74,6 +74,7 @@ import Testing
       #expect(diagrams[set].count == lists.count)
       #expect(diagrams.union(set, diagram(others)) == diagram(lists.union(others)))
       #expect(diagrams.subtracting(diagram(others), from: set) == diagram(lists.subtracting(others)))
+      #expect(diagrams.intersection(set, diagram(others)) == diagram(lists.intersection(others)))
 
       for message in messages {
         let key = diagrams.order[message]
@@ -109,6 +110,24 @@ import Testing
           diagrams.counting(filter, from: range.lowerBound, to: range.upperBound, in: set)
             == diagram(lists.filter { range.contains(UInt16($0.values.joined().count(where: chosen.contains))) }))
       }
+
+      // A new version has the same network, and on a FIFO network the same link.
+      let versions = messages.map { old in
+        messages.filter {
+          facts[Int(old)].order == .fifo ? queue($0) == queue(old) : facts[Int($0)].order == facts[Int(old)].order
+        }
+        .randomElement(using: &random)!
+      }
+      let builder = MessageUpdateBuilder()
+      defer { builder.deallocate() }
+      for (old, new) in zip(messages, versions) { builder.add(old, becoming: new) }
+      let update = model.filters.update(builder.take(in: model.filters))
+      func updating(_ list: List) -> List { list.values.joined().reduce(List()) { sending(versions[Int($1)], $0) } }
+      #expect(diagrams.updating(set, by: update) == diagram(lists.map(updating)))
+      let updated = Set(others.map(updating))
+      #expect(
+        diagrams.sourcesOfUpdating(by: update, among: set, into: diagram(updated))
+          == diagram(lists.filter { updated.contains(updating($0)) }))
 
       var closure = lists
       for message in messages where facts[Int(message)].order != .fifo {

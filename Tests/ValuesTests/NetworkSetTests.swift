@@ -43,7 +43,7 @@ import Testing
     options.tables.use = .never
     options.checksLiveness = false
     options.networkSets.use = .always
-    options.networkSets.exactDepthLimit = 0
+    options.networkSets.depthPass = .never
     adjust(&options.networkSets)
     return Checker(system, bounds: bounds, options: options, wantedWitnesses: witnesses).check()
   }
@@ -71,7 +71,7 @@ import Testing
       let explicit = check(try randomSystem(seed: seed), bounds: bounds, witnesses: witnesses) { $0.use = .never }
       let system = try randomSystem(seed: seed)
       let sets = check(system, bounds: bounds, witnesses: witnesses) { options in
-        options.exactDepthLimit = seed % 7 == 3 ? 1_000_000 : 0
+        options.depthPass = seed % 7 == 3 ? .auto : .never
         options.leastCollected = [1, 2, 3, 1_000][seed / 4 % 4]
         options.maxCandidates = [1, 2, 3, 256, 256][seed / 3 % 5]
         options.leastWalkedSteps = 40
@@ -137,7 +137,7 @@ import Testing
 
   @Test(.needs(.fullSize)) func eachLinkOfAFIFONetworkHasEverySuffixOfItsLetters() throws {
     let result = check(try Mailing(clients: 20, rounds: 3, transport: .fifo.losing).lowered()) {
-      $0.exactDepthLimit = .max
+      $0.depthPass = .always
     }
     var states = 0
     for suffixes in 1...4 { states += repeatElement(suffixes, count: 20).reduce(1, *) }

@@ -7,6 +7,12 @@ package struct CompressedRows<Offset: FixedWidthInteger, Element> {
   @usableFromInline package let offsets: [Offset]
   @usableFromInline package let elements: [Element]
 
+  @inlinable
+  package init(offsets: [Offset], elements: [Element]) {
+    self.offsets = offsets
+    self.elements = elements
+  }
+
   /// Groups `count` elements into rows by a counting sort. The elements of a row keep their order.
   ///
   /// - Parameters:

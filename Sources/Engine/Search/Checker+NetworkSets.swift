@@ -12,12 +12,12 @@ extension Checker {
     package fileprivate(set) var time: Duration = .zero
   }
 
-  /// The same search without symmetry and temporal properties. Nil unless that would let it use network sets.
+  /// The same search without symmetry and quantities. Nil unless that would let it use network sets.
   private var freedForNetworkSets: Checker? {
     guard plan.reason(against: .networkSets) != nil else { return nil }
     var checker = self
     checker.system.isSymmetric = false
-    checker.options.checksLiveness = false
+    if plan.isOn(.quantities) { checker.options.checksLiveness = false }
     return checker.plan.isOn(.networkSets) ? checker : nil
   }
 
@@ -28,23 +28,36 @@ extension Checker {
     guard let checker = freedForNetworkSets else { return nil }
     let searched = AbstractionStack(of: checker.plan.restricting(checker.system)).searched
     var options = options.networkSets
-    options.exactDepthLimit = 0
+    options.depthPass = .never
+    var trialChecker = checker
+    trialChecker.system = searched
+    let liveness = checker.plan.isOn(.temporalProperties) ? Liveness(trialChecker.setup) : nil
+    let conditions = FairnessConditions(searched)
 
     let start = ContinuousClock.now
     return SideBudget.current.run(.size, atMost: time, fraction: 0.75) { limit in
       let made = try? NetworkSetSearch(
-        searched, options, bounds.extent, limit.control, maxBytes: bounds.memory, reachedGoals: [], needsPaths: false)
+        searched, options, bounds.extent, limit.control, maxBytes: bounds.memory, reachedGoals: [], needsPaths: false,
+        fairness: liveness.map { _ in conditions.condition(of:_:in:) })
       guard let search = made else { return nil }
-      holdingTrapMessages {
+      let status: NetworkSetSearch.Status = holdingTrapMessages {
         while search.status == .running && !limit.isReached { search.advance() }
+        guard search.status == .finished && search.isComplete else { return search.status }
+        do throws(SetHalt) {
+          let round = SetLivenessRound(searched, liveness, conditions, options)
+          try round.run(on: search, maxWork: .max) { _ in _ = limit.isReached }
+          return .finished
+        } catch {
+          return if case .aborted(let status) = error { status } else { .stopped }
+        }
       } isReported: { _ in
         false
       }
-      if case .givenUp = search.status { return nil }
+      if case .givenUp = status { return nil }
 
       var trial = NetworkSetTrial(
-        dropsSymmetry: system.isSymmetric, checksSafetyOnly: plan.isOn(.temporalProperties) || plan.isOn(.quantities))
-      trial.isFinished = search.status == .finished && !search.isCut
+        dropsSymmetry: system.isSymmetric, checksSafetyOnly: plan.isOn(.quantities))
+      trial.isFinished = status == .finished && !search.isCut
       trial.states = Int(clamping: search.stateCount)
       trial.time = .now - start
       return trial

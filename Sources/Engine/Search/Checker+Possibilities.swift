@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckKernel
+import DistCheckRuntime
 import DistCheckStateSpace
 
 extension Checker {
@@ -13,7 +14,10 @@ extension Checker {
     let properties = system.properties.indices.filter { system.properties[$0].kind == .possible }
     // If the search was incomplete, these properties have already been marked as inconclusive.
     guard !properties.isEmpty, result.isComplete, result.verdict != .specificationError else { return }
-    let end = bounds.timeout.map { ContinuousClock.now + $0 - result.elapsed }
+    // Network sets check them as a part of their search.
+    guard result.facts.networkSets?.isUsed != true else { return }
+    let start = ContinuousClock.now
+    let end = bounds.timeout.map { start + $0 - result.elapsed }
 
     func leaveOut(_ reason: StopReason) {
       for index in properties { result.properties[index].verdict = .inconclusive }
@@ -22,10 +26,21 @@ extension Checker {
       result.stopReason = reason
     }
 
+    var nextReport = start + .milliseconds(500)
     let graph: StateGraph
     do throws(StateGraph.Obstacle) {
       graph = try StateGraph(system, memory: bounds.memory) {
         ce_interrupted() || end.map { ContinuousClock.now > $0 } ?? false
+      } onProgress: { explored in
+        guard let onProgress, case let now = ContinuousClock.now, now >= nextReport else { return }
+        nextReport = now + .milliseconds(500)
+        var progress = Progress(
+          distinctStates: result.distinctStates, generatedStates: result.generatedStates, depth: result.depth,
+          queued: 0,
+          elapsed: result.elapsed + (now - start), memory: MachineMemory.peak)
+        progress.property = system.properties[properties[0]].name
+        progress.visits = explored
+        onProgress(progress)
       }
     } catch {
       switch error {

@@ -179,7 +179,7 @@ package struct Checker {
     return search(compactStore(isReviewed: isReviewed), spill: spill, schedule: checkpoints) { $0.begin() }
   }
 
-  private var setup: SearchSetup {
+  var setup: SearchSetup {
     var system = system
     system.sample = StepSample(system)
     return SearchSetup(

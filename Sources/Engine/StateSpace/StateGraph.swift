@@ -34,9 +34,10 @@ package final class StateGraph {
     case fault(EvaluationError)
   }
 
-  /// `limit` counts states, and `memory` is in bytes. `isStopped` is called periodically.
+  /// `limit` counts states, and `memory` is in bytes. The two closures are called periodically.
   package init(
-    _ system: TransitionSystem, limit: Int = Int(Int32.max), memory: Int = .max, isStopped: () -> Bool = { false }
+    _ system: TransitionSystem, limit: Int = Int(Int32.max), memory: Int = .max,
+    isStopped: () -> Bool = { false }, onProgress: (_ explored: Int) -> Void = { _ in }
   ) throws(Obstacle) {
     self.system = system
     graph = NumberedGraph(words: system.layout.words, initial: system.initialStates)
@@ -47,6 +48,7 @@ package final class StateGraph {
     defer { scan.deallocate() }
     while let node = graph.takeNext() {
       if node & 255 == 0 {
+        onProgress(node)
         if isStopped() { throw .stopped }
         if states.count > limit || states.memory + edges.count * 16 > memory { throw .tooManyStates }
       }

@@ -45,6 +45,7 @@ private func check(_ model: Model, as system: TransitionSystem, bounds: Bounds) 
 
   var checker = Checker(system, bounds: bounds)
   checker.options.anyMessages = model.hasAnyMessages
+  if model.expectation.depth != nil { checker.options.networkSets.depthPass = .always }
   return checker.auditingNetworks(budget: model.faultBudget, checker.check).withOpenClaims
 }
 

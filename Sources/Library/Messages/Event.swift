@@ -105,6 +105,8 @@ package enum Event: ReflectedCodable, Sendable {
     package var activity: String?
     /// In a distributed search, the distinct states of each rank.
     package var statesOfRanks: [Int] = []
+    /// How many states, or sets of states, the check of the property has looked at.
+    package var visits: Int = 0
     /// The number of cores, while the search uses network sets.
     package var coreCount: Int?
     /// Whether an optimised build would hardly be faster.

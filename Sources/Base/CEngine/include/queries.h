@@ -20,7 +20,8 @@ ptrdiff_t ce_query_network(uint8_t transport, __attribute__((noescape)) const vo
     __attribute__((pure, cold));
 
 /// The calls with which a sealed network applies a predicate to the messages outside the state. The first is always
-/// `CE_FILTER_BEGIN`, and one of the last three ends the sequence. Those get the number of shown messages.
+/// `CE_FILTER_BEGIN`, and `CE_FILTER_CONTAINS`, `_COUNT`, `_REMOVE` or `_UPDATE` ends the sequence. Those get the number
+/// of shown messages.
 typedef enum {
   /// The answering function gets the lowest address in the stack frame of the caller.
   CE_FILTER_BEGIN,
@@ -32,6 +33,12 @@ typedef enum {
   CE_FILTER_COUNT,
   /// Returns the transport byte of the network without the matching messages.
   CE_FILTER_REMOVE,
+  /// Announces that the next sequence changes the messages, instead of testing them.
+  CE_FILTER_WILL_UPDATE,
+  /// Gets the address of the changed version of the current message.
+  CE_FILTER_UPDATED,
+  /// Returns the transport byte of the network with the changed messages.
+  CE_FILTER_UPDATE,
 } ce_filter_call;
 
 typedef ptrdiff_t (*ce_filter_answer)(const void *context, ce_filter_call call, uint8_t transport, ptrdiff_t value);

@@ -1,12 +1,18 @@
 /// Controls when a search treats all networks of a core as one set. No verdict and no count depends on these numbers.
 package struct NetworkSetOptions: Equatable, Sendable {
   package var use: ShortcutUse = .auto
-  /// A search with at most this many states has to give the exact depth, which takes a slower pass by levels.
-  package var exactDepthLimit: Int = 1_000_000_000
+  /// Whether the search gives the exact depth, which takes a slower pass by levels. With `auto`, it tries that pass for
+  /// a quarter of the work that it has done so far, or for `leastDepthWork`.
+  package var depthPass: ShortcutUse = .auto
+  package var leastDepthWork: Int = 5_000_000
   /// The work of the explicit search before `auto` tries network sets, and the work that they then get in any case. One
   /// unit takes a few dozen nanoseconds.
   package var leastExplicitWork: Int = 100_000
   package var leastTrial: Int = 20_000
+  /// The work after which the sets first look for a lasso among the states that they have explored.
+  package var firstLassoSearch: Int = 4_000_000
+  /// The work that is always allowed for finding a shortest path to a lasso, and for finding the needed fairness.
+  package var leastExplanationWork: Int = 2_000_000
 
   // Tests make the following numbers small.
 

@@ -39,7 +39,7 @@ struct AutomaticOptimization {
       feature: .networkSets,
       supported: [
         .faultBudget, .laterStart, .erasure, .pooledValues, .fewestFaults, .threads, .spilling, .fullStorage,
-        .compactStorage, .witnesses, .tables, .stepCache,
+        .compactStorage, .temporalProperties, .witnesses, .tables, .stepCache,
       ]),
   ]
 
@@ -73,7 +73,6 @@ struct AutomaticOptimization {
       [.networkSets], in: .unsealableNetworks,
       "they need one to seven networks that are fields of the state, and no services, counters, refinements or "
         + "existentials"),
-    SearchRule([.networkSets], in: .possibility, "an AlwaysPossible property needs the steps of single states"),
     SearchRule([.networkSets], in: .stateLimit, "network sets cannot stop at a given number of states"),
     SearchRule([.networkSets], with: [.tables], .refusesExplicitRequests, "the caches work on single states"),
   ]

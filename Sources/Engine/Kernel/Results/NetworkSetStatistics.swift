@@ -26,6 +26,9 @@ package struct NetworkSetStatistics: Equatable, Sendable {
   /// What a stopped search has met without having found a path to it, such as `a deadlock`.
   package var suspicion: String?
 
+  /// Whether some temporal property holds that the cheap rules about cycles could not prove. Only tests read this.
+  package var hasUsedFixpoint: Bool = false
+
   package init(obstacle: Obstacle? = nil) { self.obstacle = obstacle }
 
   package var isUsed: Bool { obstacle == nil }

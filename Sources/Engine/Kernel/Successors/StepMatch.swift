@@ -4,11 +4,13 @@
 /// The memory is on the stack, unless a state is larger than a few hundred bytes.
 struct StepMatch {
   private let packing: Packing
+  private let transports: [Int]
   private let states: UnsafeMutablePointer<UInt64>
   private let ordinals: UnsafeMutablePointer<UInt32>
   private let room: Int
 
-  static func with(_ packing: Packing, _ body: (StepMatch) -> Bool) -> Bool {
+  /// - Parameter transports: The offsets of the transports of those networks that may be sealed.
+  static func with(_ packing: Packing, transports: [Int] = [], _ body: (StepMatch) -> Bool) -> Bool {
     let words = packing.stateWords
     // Limit the buffer to 1,024 bytes if possible, because Swift allocates larger temporary buffers on the heap.
     let room = max(1, min(8, 128 / words - 2))
@@ -16,7 +18,7 @@ struct StepMatch {
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: room) { ordinals in
         states.initialize(repeating: 0)
         guard let states = states.baseAddress, let ordinals = ordinals.baseAddress else { return false }
-        return body(StepMatch(packing: packing, states: states, ordinals: ordinals, room: room))
+        return body(StepMatch(packing: packing, transports: transports, states: states, ordinals: ordinals, room: room))
       }
     }
   }
@@ -30,7 +32,16 @@ struct StepMatch {
   private func canonicalize(_ first: Int, _ count: Int) {
     assert(count >= 0 && first + count <= 2 + room)
     packing.clearUnusedPayloads(states + first * packing.stateWords, count: count)
-    packing.clearPadding(states + first * packing.stateWords, count: count)
+    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: transports.count + 1) { seals in
+      for number in first..<first + count {
+        // The seal of a network is in the padding of its transport, and says which messages `removeAll` has dropped.
+        let state = states + number * packing.stateWords
+        let bytes = UnsafeMutableRawPointer(state).assumingMemoryBound(to: UInt8.self)
+        for network in transports.indices { seals[network] = bytes[transports[network]] }
+        packing.clearPadding(state, count: 1)
+        for network in transports.indices { bytes[transports[network]] = seals[network] }
+      }
+    }
   }
 
   private func isAfter(_ number: Int) -> Bool {

@@ -15,8 +15,9 @@ extension ActionTable {
   /// `arguments` holds the ordinals of the leading parameters, as for `enabledAtom`.
   package func takenAtom(_ arguments: [Int] = [], in layout: Layout) -> TemporalProperty.Atom {
     let packing = Packing(layout)
+    let transports = layout.networks.map(\.transport)
     return .step { before, after in
-      StepMatch.with(packing) { match in
+      StepMatch.with(packing, transports: transports) { match in
         UnsafeMutableRawPointer(match.before).copyMemory(from: before, byteCount: layout.size)
         UnsafeMutableRawPointer(match.after).copyMemory(from: after, byteCount: layout.size)
         match.begin()

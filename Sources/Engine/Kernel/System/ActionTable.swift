@@ -27,13 +27,15 @@ package struct ActionTable {
   /// Selects the instances that `fairness` applies to, by state and ordinal. Nil selects all. It is called only for
   /// enabled instances.
   @usableFromInline package var isFair: ((UnsafeRawPointer, Int) -> Bool)?
-  /// Whether fairness applies only to the instances that inject no fault. This is true of a call's timeout, unless a
-  /// model names that action when it sets fairness.
+  /// Whether fairness applies only to the instances that inject no fault. This is true of a timeout, unless it belongs
+  /// to a call and a model names its action when it sets fairness.
   package var isFairOnlyWithoutFault = false
   /// The kind of fault that the action injects; nil for a step of the protocol.
   @usableFromInline package var fault: FaultKind?
   /// Selects the instances that inject `fault`, by state and ordinal. Nil selects all.
   @usableFromInline package var isFaulty: ((UnsafeRawPointer, Int) -> Bool)?
+  /// Whether `isFaulty` runs the specification's code, as for an action that is marked with `timeout(on:)`.
+  package var hasWrittenFaultCondition: Bool = false
   /// Whether `isFaulty` ignores the state.
   package var isFaultyByOrdinal: Bool = false
   /// Whether an instance takes a message off its network; nil for an action that receives none.
@@ -133,6 +135,9 @@ extension ActionTable {
     guard isFairOnlyWithoutFault, let isFaulty else { return isFair }
     return { [isFair] in !isFaulty($0, $1) && isFair?($0, $1) ?? true }
   }
+
+  /// The specification's own conditions on an instance, apart from the guard. Nil if there are none.
+  package var writtenConditions: ((UnsafeRawPointer, Int) -> Bool)? { hasWrittenFaultCondition ? fairPart : isFair }
 
   /// Returns the first enabled ordinal in `first..<limit`, or -1 if there is none. Does not run any effect.
   package func firstEnabled(in state: UnsafeRawPointer, from first: Int, _ limit: Int) -> Int {

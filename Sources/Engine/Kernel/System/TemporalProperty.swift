@@ -25,6 +25,8 @@ package struct TemporalProperty {
   /// Formulas without temporal operators that act as premises of the property. If none of them is ever true, the
   /// property holds vacuously.
   @usableFromInline package var triggers: [LTL]
+  /// For each `enabled` or `taken` atom, the indices of the actions that it runs.
+  package var actionsOfAtoms: [Int: [Int]] = [:]
 
   @usableFromInline
   package init(formula: LTL, atoms: [Atom], triggers: [LTL] = []) {
@@ -52,10 +54,12 @@ package struct TemporalProperty {
     return letter
   }
 
-  /// A function that tests whether any trigger is true in a state. Nil if there are no triggers, or if they involve
-  /// steps.
+  /// Whether the property has triggers, and none of them involves a step.
+  package var canBeVacuous: Bool { !triggers.isEmpty && triggers.allSatisfy { $0.atoms & ~stateAtoms == 0 } }
+
+  /// A function that tests whether any trigger is true in a state. Nil unless the property `canBeVacuous`.
   package var trigger: ((UnsafeRawPointer) -> Bool)? {
-    guard !triggers.isEmpty, triggers.allSatisfy({ $0.atoms & ~stateAtoms == 0 }) else { return nil }
+    guard canBeVacuous else { return nil }
     return { [self] state in
       var letter: UInt64 = 0
       for (index, atom) in atoms.enumerated() where atom.value(state) == true { letter |= 1 << UInt64(index) }
@@ -69,6 +73,9 @@ package struct TemporalProperty {
 }
 
 extension TemporalProperty {
+  /// The property that every behaviour violates. A search for its violations finds any fair behaviour.
+  package static var never: TemporalProperty { TemporalProperty(formula: .constant(false), atoms: []) }
+
   /// The automaton of the behaviours that violate the property.
   ///
   /// - Throws: `AutomatonError` if the formula is too large.

@@ -10,8 +10,10 @@ extension BreadthFirstSearch {
       counters: counters, byteCount: byteCount,
       reachedGoals: Set(system.properties.indices.filter { findings.properties[$0] != nil }))
 
-    let hasEnded = supervisor.takeTurn(after: explicit) { sets in
+    let hasEnded = supervisor.takeTurn(after: explicit) { [self] sets, check in
       reportProgress { progress in
+        progress.property = check.map { system.properties[$0.property].name }
+        progress.visits = check?.visits ?? 0
         progress.distinctStates = max(progress.distinctStates, Int(clamping: sets.knownStateCount ?? sets.stateCount))
         progress.depth = sets.depth ?? 0
         progress.coreCount = sets.coreCount
@@ -24,7 +26,7 @@ extension BreadthFirstSearch {
     finishedSets = sets
 
     // The tests for determinism and hidden inputs need the steps that only the sets have taken.
-    guard sets.status == .finished else { return }
+    guard sets.status == .finished || liveness?.isViolated == true && !isStopped else { return }
     for firing in sets.sample.contents.all { workers[0].sampler.offerSteps(of: firing.choice.action, in: firing.state) }
     checkSamplesAtEnd()
     gatherFindings()
@@ -41,6 +43,7 @@ extension BreadthFirstSearch {
     statistics.cores = sets.coreCount
     statistics.hasExactDepth = isFinished && sets.depth != nil
     statistics.hasCountedSteps = isFinished
+    statistics.hasUsedFixpoint = supervisor.round?.hasUsedFixpoint ?? false
     statistics.suspicion = isFinished ? nil : sets.suspicion.map(description)
     result.facts.networkSets = statistics
 
@@ -57,9 +60,10 @@ extension BreadthFirstSearch {
     result.searchMemory += sets.byteCount
 
     result.isComplete = isFinished && sets.isComplete
-    result.stopReason = isFinished ? (sets.isCut ? .maxDepth : nil) : stopReason
+    result.stopReason = isFinished ? (sets.isCut ? .maxDepth : supervisor.stopOfRound) : stopReason
     if result.isComplete { for index in result.properties.indices { result.properties[index].verdict = .holds } }
     liveness?.add(to: &result, system, control)
+    supervisor.round?.addPossibilities(to: &result)
 
     var found = supervisor.findings
     found.merge(findings)
@@ -82,6 +86,8 @@ extension BreadthFirstSearch {
     var stopping = explicit.stopping
     stopping.add(StoppingFacts(isRestricted: !sets.mayStopEverywhere))
     stopping.add(to: &result, system)
+    // A stop may have cut short only the search for the needed fairness assumptions.
+    if result.verdict == .holds { result.stopReason = nil }
     result.peakMemory = MachineMemory.peak
     return result
   }

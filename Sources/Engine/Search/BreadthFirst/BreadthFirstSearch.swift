@@ -108,11 +108,11 @@ final class BreadthFirstSearch<Store: StateStore> {
     expanders = workers.map { Expander($0, store, arena) }
     workerStates = expanders.map(\.workerState)
     peers = connect?(workers)
-    networkSetSupervisor = plan.isOn(.networkSets) ? NetworkSetSupervisor(setup, control) : nil
+    liveness = Liveness(setup)
+    networkSetSupervisor = plan.isOn(.networkSets) ? NetworkSetSupervisor(setup, liveness, control) : nil
 
     kept = KeptLevels([Frontier()], entryWords: arena.entryWords)
     findings = Findings(propertyCount: system.properties.count)
-    liveness = Liveness(setup)
     if let compact = self as? BreadthFirstSearch<CompactStore> {
       if plan.isOn(.tables) { tableSupervisor = TableSupervisor(compact, setup.options.tables) }
       if plan.isOn(.stepCache) && setup.system.suitsStepCache {
@@ -482,6 +482,7 @@ final class BreadthFirstSearch<Store: StateStore> {
       distinctStates: storedStates, generatedStates: counters.generatedStates, depth: depth,
       queued: storedStates - counters.exploredStates, elapsed: elapsed,
       property: liveness?.current.map { system.properties[$0].name }, activity: activity, memory: MachineMemory.peak)
+    progress.visits = liveness?.visitCount() ?? 0
     progress.hardlyRunsCode = liveness?.isWanted != true && stepCacheSupervisor?.hardlyRunsCode == true
     adjust(&progress)
     report(progress)

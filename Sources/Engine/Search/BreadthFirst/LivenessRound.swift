@@ -32,7 +32,9 @@ final class LivenessRound<Store: NumberedStore> {
   static func check(_ search: BreadthFirstSearch<Store>, _ liveness: Liveness, _ isFinal: Bool, _ maxVisits: Int?) {
     if search.spiller?.spill.hasStates ?? false { return liveness.refuse(.disk) }
     let round = LivenessRound(search, liveness, isFinal: isFinal)
+    liveness.visitCount = { [unowned round] in round.expansions.reduce(0) { $0 + $1.loadCount } }
     round.run(maxVisits)
+    liveness.visitCount = { 0 }
     round.taken.deallocate()
     round.outcomes.deinitialize(count: liveness.properties.count).deallocate()
     round.evaluationErrors.deinitialize(count: liveness.properties.count).deallocate()
@@ -86,6 +88,7 @@ final class LivenessRound<Store: NumberedStore> {
     }
 
     if isFinal && !search.isAcyclic && !search.system.hasFairnessWithinOrbits {
+      liveness.current = liveness.properties[0].index
       let automata = liveness.properties.map { $0.beginsWithEnding(isClosed: isClosed) ? $0.ending! : $0.automaton }
       entries = EntryStates.find(for: automata, by: makePool())
       entryBytes = entries.reduce(0) { $0 + $1.byteCount }
@@ -133,6 +136,7 @@ final class LivenessRound<Store: NumberedStore> {
     search.pool.run(alone: true) { _ in
       var ends: EndSearch<Store>?
       if search.isAcyclic {
+        liveness.current = properties[0].index
         let conditions = properties[0].conditions
         let endSearch = EndSearch(
           expansion: expansions[0], frontierRuns: frontierRuns, conditions: conditions,
@@ -212,6 +216,7 @@ final class LivenessRound<Store: NumberedStore> {
     guard search.isExplored, search.counters.statesOutsideConstraint > 0, !search.system.checksLivenessWithinConstraint
     else { return }
     let expansion = NumberedExpansion(search.system, search.packing, search.store, excludesMany: excludesMany)
+    liveness.visitCount = { [earlier = liveness.visitCount()] in earlier + expansion.loadCount }
     defer { liveness.current = nil }
 
     for property in liveness.passingProperties {
@@ -239,9 +244,7 @@ final class LivenessRound<Store: NumberedStore> {
     guard search.counters.statesOutsideConstraint > 0, !liveness.passingProperties.isEmpty, !liveness.isViolated else {
       return
     }
-    // To look for any fair behaviour, search for a violation of the property `false`.
-    guard let automaton = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
-    else {
+    guard let automaton = try? ProductAutomaton(violating: .never) else {
       return liveness.retractVerdicts(because: .stopped)
     }
 

@@ -64,7 +64,7 @@ final class BehaviourComparison {
   }
 
   private func fairInstances(of action: Int, in state: [UInt64]) -> UInt64 {
-    guard let isFair = system.actions[action].isFair else { return 0 }
+    guard let isFair = system.actions[action].writtenConditions else { return 0 }
     var fair: [Int] = []
     ignoringTraps { [scan] in
       let moves = scan.steps(from: state, action: action).filter { $0.target != state }

@@ -10,13 +10,22 @@ extension LassoCheck {
     let takenBy = Dictionary(grouping: taken.joined(), by: \.choice.action)
     return system.actions.enumerated().compactMap { index, action -> (String, FairnessRemedy?)? in
       // Never suggest assuming that a fault has to happen.
-      guard let own = enabledBy[index], !action.isAlwaysFault else { return nil }
+      guard var own = enabledBy[index], !action.isAlwaysFault else { return nil }
+      var steps = takenBy[index] ?? []
+      if action.hasWrittenFaultCondition {
+        func isEarly(_ timeout: Instance) -> Bool {
+          action.fault(of: timeout.choice.ordinal, in: state(of: timeout)) != nil
+        }
+        own.removeAll(where: isEarly)
+        steps.removeAll(where: isEarly)
+      }
+
       for strength in [Fairness.Strength.weak, .strong] {
         func missed(_ conditions: FairnessConditions?) -> Instance? {
           func condition(_ instance: Instance) -> Int {
             conditions?.condition(of: index, instance.choice.ordinal, in: state(of: instance)) ?? 0
           }
-          let met = Set((takenBy[index] ?? []).map(condition))
+          let met = Set(steps.map(condition))
           let positions = Dictionary(grouping: own, by: condition).mapValues { Set($0.map(\.position)).count }
           return own.first {
             !met.contains(condition($0)) && (strength == .strong || positions[condition($0)] == enabled.count)

@@ -34,7 +34,10 @@ final class Liveness {
   /// little compared with the final one, and still find a widespread violation early.
   var nextPeriodicCheck: Int
   private let periodicCheckFactor: Int
+  var hasPeriodicChecks: Bool { nextPeriodicCheck != .max }
   var current: Int?
+  /// The number of states that the running round has looked at, for the progress line.
+  var visitCount: () -> Int = { 0 }
   let isWanted: Bool
   /// The reason why the plan excludes the temporal properties, although the user asked for them.
   let exclusion: String?

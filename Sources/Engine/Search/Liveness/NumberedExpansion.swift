@@ -57,6 +57,10 @@ final class NumberedExpansion<Store: NumberedStore> {
     var ordinal = 0
   }
 
+  private let loads: UnsafeMutablePointer<UInt64>
+  /// The number of states that have been loaded. Any thread may read it.
+  var loadCount: Int { Int(ce_load(loads)) }
+
   /// The current batch. For each successor, `numbers` has its number, or -1 if it is not stored or not wanted.
   /// `actions` and `ordinals` identify its instance. `origins` has its index in `successors`, or -1 if it has not been
   /// written yet.
@@ -100,6 +104,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     treeScratch = TreeScratch(memoWidth: store.memoWidth, in: memory)
     wanted = memory.allocate(capacity)
     run = memory.allocate(1)
+    loads = memory.zeros(1)
     cursor = memory.allocate(1)
     cursor.initialize(to: Cursor())
     numbers = memory.allocate(capacity)
@@ -123,6 +128,7 @@ final class NumberedExpansion<Store: NumberedStore> {
       packing.unpack(packedSource, into: source)
     }
     cursor.pointee = Cursor(state: number)
+    loads.pointee &+= 1
   }
 
   /// Like `load`, with prefetching for a caller that loads all states in the order of their numbers.

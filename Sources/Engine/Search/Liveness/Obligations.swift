@@ -53,7 +53,11 @@ final class Obligations {
   /// Returns nil if a predicate fails. It need not work outside the state constraint, so that is not an error.
   private func answers(in state: UnsafeRawPointer) -> [Bool]? {
     let found = unlessFailing { [automaton] in automaton.letter(state) | automaton.letter(state, state) }
-    guard let letter = found else { return nil }
+    return found.map(answers(for:))
+  }
+
+  /// For the atoms of a state outside the constraint, whether something is owed in each automaton state.
+  func answers(for letter: UInt64) -> [Bool] {
     if let answers = known[letter] { return answers }
 
     let buchi = automaton.automaton
@@ -61,7 +65,8 @@ final class Obligations {
       buchi.accepts(constant: letter, from: state)
         || buchi.states[state].contains { $0.admits(letter) && isOpen[$0.target] }
     }
-    known[letter] = entered + [buchi.entries.contains { $0.admits(letter) && entered[$0.state] }]
-    return known[letter]
+    let answers = entered + [buchi.entries.contains { $0.admits(letter) && entered[$0.state] }]
+    known[letter] = answers
+    return answers
   }
 }

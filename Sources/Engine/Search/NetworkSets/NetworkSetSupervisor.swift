@@ -8,6 +8,9 @@ import DistCheckTables
 /// faster than the explicit search would, which they do if the states far outnumber the cores and the nodes of the
 /// diagrams. All of this is measured in steps and not in seconds, so the choice is the same in every run. The one
 /// exception is the watchdog's time limit for a predicate that may not end; see `SearchControl.isSpeculating`.
+///
+/// With temporal properties, the explicit search keeps a small share too, because it finds short lassos sooner. The sets
+/// also look for lassos now and then, among the states that they have explored.
 final class NetworkSetSupervisor {
   /// What the explicit search has done so far.
   struct ExplicitSearch {
@@ -17,10 +20,18 @@ final class NetworkSetSupervisor {
     let reachedGoals: Set<Int>
   }
 
+  /// The temporal or `possible` property that the sets are checking, and how many sets they have looked at.
+  typealias Check = (property: Int, visits: Int)
+
   /// The share of its own work that the explicit search gives to the sets. It is larger the closer they are to paying.
   private static var trialShares: ClosedRange<Double> { 1 / 64...1 / 12 }
   /// The sets keep their turn while they need less than this share of the explicit search's work for their states.
   private static var payingShare: Double { 1 / 2 }
+  /// With temporal properties, the explicit search gets another level once it has done less than this share of the work.
+  private static var explicitShare: Double { 1 / 32 }
+  /// The sets look for a lasso whenever their work has grown by this factor, and spend this part of it on that.
+  private static var lassoSearchFactor: Int { 4 }
+  private static var lassoSearchPart: Int { 8 }
 
   /// Nil before the first turn, and after the sets have been given up.
   private(set) var search: NetworkSetSearch?
@@ -33,8 +44,18 @@ final class NetworkSetSupervisor {
   /// The findings of a finished search, in the terms of the real specification.
   private(set) var findings: Findings
 
-  init(_ setup: SearchSetup, _ control: UnsafeMutablePointer<SearchControl>) {
+  /// The liveness check that has ended the search, and why it was cut short, if it was.
+  private(set) var round: SetLivenessRound?
+  private(set) var stopOfRound: StopReason?
+  /// Nil unless the temporal properties are checked.
+  private let liveness: Liveness?
+  private lazy var conditions: FairnessConditions = FairnessConditions(setup.system)
+  private var nextLassoSearch: Int
+
+  init(_ setup: SearchSetup, _ liveness: Liveness?, _ control: UnsafeMutablePointer<SearchControl>) {
     self.setup = setup
+    self.liveness = liveness?.isWanted == true ? liveness : nil
+    nextLassoSearch = self.liveness?.hasPeriodicChecks == true ? setup.options.networkSets.firstLassoSearch : .max
     self.control = control
     options = setup.options.networkSets
     needsPaths = setup.plan.isOn(.witnesses)
@@ -52,35 +73,55 @@ final class NetworkSetSupervisor {
       reason: "they did not find states much faster; --network-sets always uses them anyway")
   }
 
+  private static var lackOfMemory: NetworkSetStatistics.Obstacle {
+    NetworkSetStatistics.Obstacle(reason: "they ran out of memory")
+  }
+
   /// - Parameter pause: Is called regularly.
   /// - Returns: Whether the sets have ended the search. They then have its result.
-  func takeTurn(after explicit: ExplicitSearch, pause: (NetworkSetSearch) -> Void) -> Bool {
+  func takeTurn(after explicit: ExplicitSearch, pause: @escaping (NetworkSetSearch, Check?) -> Void) -> Bool {
     guard obstacle == nil, options.use == .always || work(of: explicit) >= Double(options.leastExplicitWork),
       let search = search ?? begin(explicit)
     else { return false }
 
     search.maxBytes = setup.bounds.memory - explicit.byteCount
     // Predicates can fail on messages that are not in flight. A real error is evaluated again for the report.
-    holdingTrapMessages {
+    return holdingTrapMessages {
       var nextPause = 0
       while search.status == .running && (options.use == .always || pays(search, after: explicit)) {
         search.advance()
-        guard case let work = search.work.current + search.work.earlier, work >= nextPause else { continue }
+        guard case let work = search.work.current + search.work.earlier, work >= min(nextPause, nextLassoSearch) else {
+          continue
+        }
         nextPause = work + 20_000
-        pause(search)
+        pause(search, nil)
         if control.pointee.isStopped { break }
+        guard search.isExploring else { continue }
+
+        if work >= nextLassoSearch {
+          nextLassoSearch = Self.lassoSearchFactor * (work + 1)
+          if findsLasso(search, maxWork: max(options.leastTrial, work / Self.lassoSearchPart), pause) { return true }
+          if obstacle != nil { return false }
+        }
+        if isTurnOfExplicitSearch(explicit, after: work) { return false }
       }
+      pause(search, nil)
+      return endsSearch(search, after: explicit, pause)
     } isReported: { _ in
       false
     }
-    pause(search)
-    return endsSearch(search, after: explicit)
+  }
+
+  private func isTurnOfExplicitSearch(_ explicit: ExplicitSearch, after work: Int) -> Bool {
+    nextLassoSearch != .max && options.use != .always && explicit.byteCount < setup.bounds.memory / 16
+      && self.work(of: explicit) < Self.explicitShare * Double(work)
   }
 
   private func begin(_ explicit: ExplicitSearch) -> NetworkSetSearch? {
     search = try? NetworkSetSearch(
       setup.system, options, setup.bounds.extent, control, maxBytes: setup.bounds.memory,
-      reachedGoals: explicit.reachedGoals, needsPaths: needsPaths)
+      reachedGoals: explicit.reachedGoals, needsPaths: needsPaths,
+      fairness: liveness.map { _ in conditions.condition(of:_:in:) })
     if search == nil { obstacle = NetworkSetStatistics.Obstacle(reason: "there is no memory for them") }
     return search
   }
@@ -93,11 +134,16 @@ final class NetworkSetSupervisor {
       * Double(explicit.counters.generatedStates)
   }
 
+  /// What the explicit search would need for the states of the sets. A liveness check takes their steps a second time.
+  private func savedWork(by search: NetworkSetSearch, after explicit: ExplicitSearch) -> Double {
+    let states = Double(search.stateCount) + Double(search.knownStateCount ?? 0) / 4
+    let passes: Double = liveness != nil || setup.system.properties.contains { $0.kind == .possible } ? 2 : 1
+    return passes * states * work(of: explicit) / Double(max(1, explicit.counters.exploredStates))
+  }
+
   private func pays(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
     let explicitWork = work(of: explicit)
-    let states = Double(search.stateCount) + Double(search.knownStateCount ?? 0) / 4
-    let savedWork = states * explicitWork / Double(max(1, explicit.counters.exploredStates))
-
+    let savedWork = savedWork(by: search, after: explicit)
     let work = Double(search.work.current)
     let trial = min(max(Self.trialShares.lowerBound, savedWork / max(1, work) / 8), Self.trialShares.upperBound)
     // The first levels have few states for each core, so a pass by levels may use as much as the sweep before it.
@@ -105,7 +151,9 @@ final class NetworkSetSupervisor {
     return search.isNearlyDone || work < allowance + Self.payingShare * savedWork
   }
 
-  private func endsSearch(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
+  private func endsSearch(
+    _ search: NetworkSetSearch, after explicit: ExplicitSearch, _ pause: @escaping (NetworkSetSearch, Check?) -> Void
+  ) -> Bool {
     switch search.status {
     case .running where control.pointee.isStopped, .stopped:
       let states = search.knownStateCount ?? search.stateCount
@@ -116,13 +164,75 @@ final class NetworkSetSupervisor {
     case .finished:
       if let confirmed = Findings(confirming: search.findings, in: setup.system) {
         findings = confirmed
-        return true
+        // As in the explicit search, a safety violation leaves the other properties open.
+        return !search.isComplete && !search.isCut || checksLiveness(search, after: explicit, pause)
       }
       giveUp(NetworkSetStatistics.Obstacle(reason: "the specification does not confirm one of their findings"))
-    case .outOfMemory: giveUp(NetworkSetStatistics.Obstacle(reason: "they ran out of memory"))
+    case .outOfMemory: giveUp(Self.lackOfMemory)
     case .givenUp(let obstacle): giveUp(obstacle)
     }
     return false
+  }
+
+  // MARK: Liveness
+
+  /// Returns the round, and why it has ended early, if it has.
+  private func runRound(
+    on search: NetworkSetSearch, maxWork: Int, _ pause: @escaping (NetworkSetSearch, Check?) -> Void
+  )
+    -> (round: SetLivenessRound, halt: SetHalt?)
+  {
+    let round = SetLivenessRound(setup.system, liveness, conditions, options)
+    do {
+      try round.run(on: search, maxWork: maxWork) { visits in pause(search, round.current.map { ($0, visits) }) }
+      return (round, nil)
+    } catch { return (round, error) }
+  }
+
+  private func findsLasso(
+    _ search: NetworkSetSearch, maxWork: Int, _ pause: @escaping (NetworkSetSearch, Check?) -> Void
+  )
+    -> Bool
+  {
+    let (round, halt) = runRound(on: search, maxWork: maxWork, pause)
+    if case .aborted(.givenUp(let obstacle)) = halt { giveUp(obstacle) }
+    guard obstacle == nil, round.isViolated, halt != .aborted(.outOfMemory) else { return false }
+
+    // The path to a witness is known only once its level is finished.
+    if !needsPaths { findings = Findings(confirming: search.findings, in: setup.system) ?? findings }
+    accept(round) { $0.isViolated }
+    return true
+  }
+
+  /// Returns false if the explicit search has to go on.
+  private func checksLiveness(
+    _ search: NetworkSetSearch, after explicit: ExplicitSearch, _ pause: @escaping (NetworkSetSearch, Check?) -> Void
+  ) -> Bool {
+    if needsPaths { search.keepWitnessPaths() }
+    let affordable = Double(options.leastExplanationWork) + 2 * savedWork(by: search, after: explicit)
+    let maxWork = options.use == .always ? .max : Int(min(affordable, 1e18))
+    let (round, halt) = runRound(on: search, maxWork: maxWork, pause)
+
+    // A state takes at least a few bytes.
+    let isTooLarge = search.stateCount > setup.bounds.memory / 8
+    switch halt {
+    case nil: break
+    case .workLimit: giveUp(Self.slowness)
+    case .aborted(.givenUp(let obstacle)): giveUp(obstacle)
+    case .aborted(.outOfMemory) where !isTooLarge: giveUp(Self.lackOfMemory)
+    case .aborted(.outOfMemory): stopOfRound = .memory
+    case .aborted: stopOfRound = control.pointee.stopReason
+    }
+    guard obstacle == nil else { return false }
+
+    if stopOfRound == .memory { liveness?.refuse(.memory) }
+    accept(round) { _ in true }
+    return true
+  }
+
+  private func accept(_ round: SetLivenessRound, where isAccepted: (LivenessOutcome) -> Bool) {
+    self.round = round
+    for (index, outcome) in round.outcomes where isAccepted(outcome) { liveness?.outcomes[index] = outcome }
   }
 
   private func giveUp(_ obstacle: NetworkSetStatistics.Obstacle) {

@@ -9,6 +9,8 @@ package struct Progress {
   package var elapsed: Duration
   /// The temporal property that is being checked while exploration is paused, if any.
   package var property: String?
+  /// How many states, or sets of states, the check of that property has looked at.
+  package var visits: Int = 0
   /// The maintenance work that has paused exploration, if any. Checking a temporal property does not count.
   package var activity: Activity?
   /// The peak memory use of the process, in bytes.

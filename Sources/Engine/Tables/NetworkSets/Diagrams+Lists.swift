@@ -7,7 +7,15 @@ extension Diagrams {
     pick(from: set, into: list) { self[$0.others].shortest > self[$0.tails].shortest }
   }
 
-  /// The same for a list that a seed selects. All lists are about equally likely.
+  /// The subset that has only a shortest list of a set that is not empty.
+  func shortest(of set: Diagram) -> Diagram {
+    if set.isLeaf { return set }
+    let root = self[set]
+    guard self[root.others].shortest > self[root.tails].shortest else { return shortest(of: root.others) }
+    return node(root.key, shortest(of: root.tails), .empty)
+  }
+
+  /// Like `pickShortest`, for a list that a seed selects. All lists are about equally likely.
   func pickAny(of set: Diagram, seed: UInt64, into list: FlatList<UInt16>) {
     var index = hash(seed) % max(1, self[set].count)
     pick(from: set, into: list) { node in

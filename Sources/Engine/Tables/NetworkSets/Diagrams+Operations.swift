@@ -32,6 +32,22 @@ extension Diagrams {
     }
   }
 
+  func intersection(_ left: Diagram, _ right: Diagram) -> Diagram {
+    var (left, right) = (left, right)
+    while left != right && self[left].key != self[right].key {
+      left = lists(of: left, from: self[right].key)
+      right = lists(of: right, from: self[left].key)
+    }
+    if left == right { return left }
+    if left.isLeaf { return .empty }
+    let (older, younger) = left.node < right.node ? (left, right) : (right, left)
+    return remembering(.intersection, older, younger.node) {
+      let first = self[older]
+      let second = self[younger]
+      return node(first.key, intersection(first.tails, second.tails), intersection(first.others, second.others))
+    }
+  }
+
   /// The lists that do not begin with a smaller key than this.
   @inline(__always)
   private func lists(of set: Diagram, from key: MessageKey) -> Diagram {
@@ -174,8 +190,9 @@ extension Diagrams {
     }
   }
 
-  /// The lists of a set that `dropping` turns into lists of `targets`. With an empty filter, this is the intersection.
+  /// The lists of a set that `dropping` turns into lists of `targets`.
   func sourcesOfDropping(_ filter: MessageFilter, among set: Diagram, into targets: Diagram) -> Diagram {
+    if filter.isEmpty { return intersection(set, targets) }
     if set.isEmpty || targets.isEmpty { return .empty }
     if set == .silent { return self[targets].shortest == 0 ? .silent : .empty }
     return remembering(.sourcesOfDropping, set, targets.node, variant: filter.number) {
@@ -188,6 +205,34 @@ extension Diagrams {
       return node(
         root.key, sourcesOfDropping(filter, among: root.tails, into: tails),
         sourcesOfDropping(filter, among: root.others, into: targets))
+    }
+  }
+
+  // MARK: Updating
+
+  /// The lists after `Network.updateAll`. A message on a FIFO network must keep its link.
+  func updating(_ set: Diagram, by update: MessageUpdate) -> Diagram {
+    if set.isLeaf || update.number == 0 { return set }
+    return remembering(.updating, set, update.number) {
+      let root = self[set]
+      let key = order[update[root.key.message]]
+      let tails = updating(root.tails, by: update)
+      let isSet = messages.facts[Int(key.message)].order == .growing
+      return union(isSet ? inserting(key, into: tails) : prepending(key, to: tails), updating(root.others, by: update))
+    }
+  }
+
+  /// The lists of a set that `updating` turns into lists of `targets`.
+  func sourcesOfUpdating(by update: MessageUpdate, among set: Diagram, into targets: Diagram) -> Diagram {
+    if set.isLeaf || targets.isEmpty || update.number == 0 { return intersection(set, targets) }
+    return remembering(.sourcesOfUpdating, set, targets.node, variant: update.number) {
+      let root = self[set]
+      let key = order[update[root.key.message]]
+      let isSet = messages.facts[Int(key.message)].order == .growing
+      let tails = isSet ? sourcesOfSending(key, into: targets) : taking(key, from: targets)
+      return node(
+        root.key, sourcesOfUpdating(by: update, among: root.tails, into: tails),
+        sourcesOfUpdating(by: update, among: root.others, into: targets))
     }
   }
 

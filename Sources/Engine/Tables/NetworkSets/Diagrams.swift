@@ -39,8 +39,8 @@ final class Diagrams {
 
   enum Operation: UInt32 {
     case union = 1
-    case subtracting, taking, takingLast, prepending, appending, inserting, sendingOrLosing
-    case dropping, sourcesOfDropping, counting, lackingHeads, closingUnderLoss
+    case subtracting, intersection, taking, takingLast, prepending, appending, inserting, sendingOrLosing
+    case dropping, sourcesOfDropping, counting, lackingHeads, closingUnderLoss, updating, sourcesOfUpdating
   }
 
   private struct Memo {
@@ -115,6 +115,8 @@ final class Diagrams {
     isAborted = true
     nextPoll = 0
   }
+
+  func abortIfStopped() { if control.pointee.isStopped { abort() } }
 
   func abortForLackOfMemory() {
     if !isAborted { isOutOfMemory = true }
@@ -198,7 +200,7 @@ final class Diagrams {
   func remembering(
     _ operation: Operation, _ first: Diagram, _ second: UInt32, variant: UInt32 = 0, _ compute: () -> Diagram
   ) -> Diagram {
-    let operation = operation.rawValue | variant &<< 4
+    let operation = operation.rawValue | variant &<< 5
     let hash = Self.hash(operation, first.node, second)
     let memo = memos[hash & (memos.count &- 1)]
     if memo.operation == operation && memo.first == first && memo.second == second { return memo.result }
@@ -213,7 +215,7 @@ final class Diagrams {
   @inline(never)
   private func pollsAbort() -> Bool {
     nextPoll = work + 1_024
-    if isAborted || control.pointee.isStopped { abort() }
+    if isAborted { abort() } else { abortIfStopped() }
     if byteCount > maxBytes || nodes.isNearlyFull { abortForLackOfMemory() }
     return isAborted
   }

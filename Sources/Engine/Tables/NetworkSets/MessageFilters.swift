@@ -22,7 +22,8 @@ struct MessageFilter: BitwiseCopyable {
   }
 
   var isEmpty: Bool { number == 0 }
-  var isEverything: Bool { form == Self.isComplementInAll && wordCount == 0 }
+  var isEverything: Bool { isComplementInAll && wordCount == 0 }
+  fileprivate var isComplementInAll: Bool { form == Self.isComplementInAll }
   fileprivate var listed: UnsafeBufferPointer<UInt32> { UnsafeBufferPointer(start: bits, count: wordCount) }
 
   @inline(__always)
@@ -42,8 +43,8 @@ final class MessageFilters {
   private let words: FlatList<UInt32> = FlatList()
 
   init(_ messages: MessageNumbers, maxBytes: Int) throws(OutOfMemory) {
-    // `Diagrams` has 28 bits for the number of a filter.
-    numbers = try SequenceNumbers(maxBytes: min(maxBytes, 1 << 29))
+    // `Diagrams` has 27 bits for the number of a filter.
+    numbers = try SequenceNumbers(maxBytes: min(maxBytes, 1 << 27))
     self.messages = messages
     words.append(0)
   }
@@ -53,9 +54,12 @@ final class MessageFilters {
   @inline(__always)
   subscript(number: UInt32) -> MessageFilter { MessageFilter(number: number, numbers[number], messages) }
 
+  func update(_ number: UInt32) -> MessageUpdate { MessageUpdate(number: number, table: numbers[number]) }
+
   /// Whether the filter has none of the messages that the search has met so far.
   func hasNoKnownMessage(_ filter: MessageFilter) -> Bool {
-    (0..<messages.count).reversed().allSatisfy { !filter.contains(UInt16(truncatingIfNeeded: $0)) }
+    if filter.isComplementInAll { return filter.listed.reduce(0) { $0 &+ $1.nonzeroBitCount } == messages.count }
+    return (0..<messages.count).reversed().allSatisfy { !filter.contains(UInt16(truncatingIfNeeded: $0)) }
   }
 
   // MARK: Building

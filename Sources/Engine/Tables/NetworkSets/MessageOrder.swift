@@ -52,6 +52,9 @@ struct MessageOrder {
     for message in sent where rank(of: message).pointee == 0 { place(message, near: sent.count == 1 ? received : nil) }
   }
 
+  /// Ranks the new version of a message next to the old one, so that an update hardly changes the order of a list.
+  func note(_ new: UInt16, replacing old: UInt16) { if rank(of: new).pointee == 0 { place(new, near: old) } }
+
   @inline(never)
   private func place(_ message: UInt16, near other: UInt16?) {
     let highest = UInt32(MessageKey.messageLimit) * Self.groupSize

@@ -6,8 +6,8 @@ import DistCheckRuntime
 /// as conditions. The evaluation has the same result for every list that meets these conditions.
 ///
 /// A predicate is evaluated on *candidates*: the messages that might be in flight. The result then also has the
-/// condition that no other message is. After `removeAll`, a network gets a spare seal that stands for a *view*, in which
-/// the removed messages are hidden. A copy of the network keeps its own seal.
+/// condition that no other message is. After `removeAll` or `updateAll`, a network gets a spare seal that stands for a
+/// *view*, in which the messages are hidden or changed. A copy of the network keeps its own seal.
 final class NetworkQueries {
   /// A list has from `least` to `most` messages of a filter.
   struct Condition: Equatable, BitwiseCopyable {
@@ -23,16 +23,25 @@ final class NetworkQueries {
     case nesting = "nests two predicates over messages"
     case tooManyViews = "calls removeAll with too many different predicates"
     case countAfterSending = "counts the messages of a growing network after it has changed"
+    case useAfterUpdate = "reads or changes the messages of a network after updateAll"
+    case updateOfLink = "changes the link of a message, or the message that it receives from a FIFO network"
+  }
+
+  /// What a step does to the messages that it does not see: the numbers of a filter, and of a `MessageUpdate`.
+  struct Changes: Equatable, BitwiseCopyable {
+    var removal: UInt32 = 0
+    var update: UInt32 = 0
   }
 
   private struct View: Equatable {
     let network: Int
     var hidden: UInt32 = 0
+    var update: UInt32 = 0
   }
 
   let conditions: FlatList<Condition> = FlatList()
-  /// For each step of the run, the filter of the messages that it has removed.
-  let removals: FlatList<UInt32> = FlatList()
+  /// The changes of each step of the run.
+  let changes: FlatList<Changes> = FlatList()
   private(set) var refusal: Refusal?
   /// Whether the candidates are only the messages of the set. Otherwise they are all known messages, which makes
   /// results last longer, and gives different cores the same filters.
@@ -52,7 +61,7 @@ final class NetworkQueries {
   var probe: PredicateProbe = PredicateProbe()
   /// The messages on which a predicate has failed, and that are not in the list.
   private let excluded: FlatList<UInt16> = FlatList()
-  /// The matching messages of each predicate of the run.
+  /// The filter of each predicate of the run, and the number of each update.
   private let matches: FlatList<UInt32> = FlatList()
   /// Nil unless the run repeats another: then the number of `matches` that it has used, and of candidates for each call.
   private var replay: (position: Int, callCount: Int)?
@@ -61,7 +70,20 @@ final class NetworkQueries {
   private var knownMessages: Int = 0
   private(set) var evaluationCount: Int = 0
 
-  init(_ diagrams: Diagrams, _ filters: MessageFilters, _ control: UnsafeMutablePointer<SearchControl>) {
+  private let update: MessageUpdateBuilder = MessageUpdateBuilder()
+  private var isUpdating: Bool = false
+  /// The filter of the messages that were in flight at some update. Updating all known messages would add new ones
+  /// forever.
+  private var updatedMessages: UInt32 = 0
+  private let numbers: ContentNumbers
+  private let record: UnsafeMutablePointer<UInt64>
+
+  init(
+    _ numbers: ContentNumbers, _ diagrams: Diagrams, _ filters: MessageFilters,
+    _ control: UnsafeMutablePointer<SearchControl>, in memory: ScratchMemory
+  ) {
+    self.numbers = numbers
+    record = memory.allocate(diagrams.messages.recordWords)
     self.diagrams = diagrams
     self.filters = filters
     self.control = control
@@ -70,7 +92,9 @@ final class NetworkQueries {
 
   deinit {
     for list in [list, excluded] { list.deallocate() }
-    for list in [removals, matches] { list.deallocate() }
+    matches.deallocate()
+    changes.deallocate()
+    update.deallocate()
     conditions.deallocate()
     views.deallocate()
     probe.deallocate()
@@ -115,7 +139,9 @@ final class NetworkQueries {
   private func resetRun() {
     refusal = nil
     probe.abandon()
-    removals.removeAll()
+    isUpdating = false
+    update.removeAll()
+    changes.removeAll()
     views.removeAll()
     for network in messages.networks.indices { views.append(View(network: network)) }
   }
@@ -142,15 +168,27 @@ final class NetworkQueries {
     return views.indices.contains(number) ? views[number].network : -1
   }
 
-  private func view(sealedAs transport: UInt8) -> View { views[Layout.NetworkSite.number(sealedAs: transport)] }
+  /// The view for a query, which cannot see through an update.
+  private func view(sealedAs transport: UInt8) -> View {
+    let view = views[Layout.NetworkSite.number(sealedAs: transport)]
+    if view.update != 0 { refuse(.useAfterUpdate) }
+    return view
+  }
 
-  /// Adds the messages that a successor's networks hide to `removals`, and returns them.
-  func noteRemoval(in successor: UnsafePointer<UInt8>) -> MessageFilter {
-    if views.count > messages.networks.count {
-      for site in messages.networks { filters.list(filter: view(sealedAs: successor[site.transport]).hidden) }
+  /// Adds what the seals of a successor's networks stand for to `changes`, and returns the hidden messages.
+  func noteChanges(in successor: UnsafePointer<UInt8>) -> MessageFilter {
+    guard views.count > messages.networks.count else {
+      changes.append(Changes())
+      return filters[0]
     }
-    removals.append(filters.takeListed())
-    return filters[removals[removals.count - 1]]
+    for site in messages.networks {
+      let view = views[Layout.NetworkSite.number(sealedAs: successor[site.transport])]
+      filters.list(filter: view.hidden)
+      filters.update(view.update).forEachChange { update.add($0, becoming: $1) }
+    }
+    let removal = filters.takeListed()
+    changes.append(Changes(removal: removal, update: update.take(in: filters)))
+    return filters[removal]
   }
 
   // MARK: Queries
@@ -215,7 +253,10 @@ final class NetworkQueries {
       let matching = endPredicate(on: view(sealedAs: transport))
       requireDistinctMessages(transport, shown: value)
       return answer(matching, isExact: true)
-    default: return Int(transport & 15 | sealAfterRemoval(from: view(sealedAs: transport), shown: value))
+    case CE_FILTER_REMOVE: return Int(transport & 15 | sealAfterRemoval(from: view(sealedAs: transport), shown: value))
+    case CE_FILTER_WILL_UPDATE: isUpdating = true
+    case CE_FILTER_UPDATED: noteUpdate(to: UnsafeRawPointer(bitPattern: value).unsafelyUnwrapped, transport)
+    default: return Int(transport & 15 | sealAfterUpdate(of: transport, shown: value))
     }
     return 0
   }
@@ -228,10 +269,12 @@ final class NetworkQueries {
     guard limit > 0 else { return }
 
     var possible = filters[filters.takeUnlisted(in: view.network)]
-    if usesFewCandidates {
+    if usesFewCandidates || isUpdating {
       diagrams.forEachMessage(in: situation.others(diagrams)) { message, _ in filters.list(message) }
       if let received = situation.message { filters.list(received) }
+      if !usesFewCandidates { filters.list(filter: updatedMessages) }
       possible = filters[filters.takeListed()]
+      if isUpdating { updatedMessages = possible.number }
     }
     let hidden = filters[view.hidden]
     for message in 0..<UInt16(knownMessages)
@@ -245,7 +288,7 @@ final class NetworkQueries {
     control.pointee.isSpeculating = true
   }
 
-  /// Returns the filter of the matching messages.
+  /// Returns the filter of the matching messages, or the number of the update.
   private func endPredicate(on view: View) -> UInt32 {
     control.pointee.isSpeculating = false
     if !probe.isConsistent { refuse(.sideEffect) }
@@ -260,7 +303,7 @@ final class NetworkQueries {
     require(Condition(filter: filters.takeUnlisted(in: view.network), least: 0, most: 0))
 
     probe.forEachMatch(filters.list)
-    matches.append(filters.takeListed())
+    matches.append(isUpdating ? update.take(in: filters) : filters.takeListed())
     return matches[matches.count - 1]
   }
 
@@ -270,14 +313,42 @@ final class NetworkQueries {
 
     filters.list(filter: matching)
     filters.list(filter: view.hidden)
-    let next = View(network: view.network, hidden: filters.takeListed())
+    return seal(for: View(network: view.network, hidden: filters.takeListed()))
+  }
+
+  private func noteUpdate(to image: UnsafeRawPointer, _ transport: UInt8) {
+    guard let old = probe.current else { return }
+    messages.writeRecord(of: image, in: network(sealedAs: transport), transport: transport, to: record)
+    guard let new = numbers.message(of: record) else { raiseSignal(.networkRead) }
+    let (before, after) = (messages.facts[Int(old)], messages.facts[Int(new)])
+    if before.order == .fifo && before.queue != after.queue { refuse(.updateOfLink) }
+    if !update.add(old, becoming: new) { refuse(.sideEffect) }
+    diagrams.order.note(new, replacing: old)
+  }
+
+  private func sealAfterUpdate(of transport: UInt8, shown: Int) -> UInt8 {
+    var view = view(sealedAs: transport)
+    view.update = endPredicate(on: view)
+    update.removeAll()
+    isUpdating = false
+
+    if shown > 0 {
+      requireRoom(for: shown, in: view)
+      // A received message that stays in flight is at the head of its link, and a sent one at the end.
+      let received = situation.message.map { messages.facts[Int($0)] }
+      if let received, received.order == .fifo, received.network == view.network { refuse(.updateOfLink) }
+    }
+    return seal(for: view)
+  }
+
+  private func seal(for next: View) -> UInt8 {
     if let known = views.elements.firstIndex(of: next) { return Layout.NetworkSite.seal(number: known) }
     guard views.count < Layout.NetworkSite.sealLimit else { refuse(.tooManyViews) }
     views.append(next)
     return Layout.NetworkSite.seal(number: views.count - 1)
   }
 
-  /// The messages that were sent before a removal must have fitted into the network.
+  /// The messages that were sent before a removal or an update must have fitted into the network.
   private func requireRoom(for shown: Int, in view: View) {
     let visible = visibleMessages(in: view)
     let room = UInt16(messages.networks[view.network].capacity - shown)

@@ -24,9 +24,9 @@ package final class NetworkSetSearch {
   /// The number of all states, if the sweep has found them, and the levels only have to give the depth.
   package private(set) var knownStateCount: UInt64?
 
-  private let model: SetModel
-  private let sets: ReachedSets
-  private let options: NetworkSetOptions
+  let model: SetModel
+  private(set) var sets: ReachedSets
+  let options: NetworkSetOptions
   private let extent: SearchExtent
   private let reachedGoals: Set<Int>
   private var pass: any SetPass
@@ -35,15 +35,20 @@ package final class NetworkSetSearch {
   private var initialStates: ArraySlice<[UInt64]>
   private var excludedInitialStates: UInt64 = 0
   private var workBeforePass: Int = 0
+  /// The result of the sweep, which is kept while the levels may still turn out to cost more than `workLimit`.
+  private var swept: (sets: ReachedSets, pass: any SetPass, excludedInitialStates: UInt64, workLimit: Int)?
+  private var witnessPaths: [[UInt64]: [[UInt64]]] = [:]
 
   /// - Parameters:
   ///   - reachedGoals: The `sometimes` properties that have a witness already.
   ///   - needsPaths: Whether `path(to:depth:)` may be called for a witness.
+  ///   - fairness: Nil unless the temporal properties are to be checked.
   package init(
     _ system: TransitionSystem, _ options: NetworkSetOptions, _ extent: SearchExtent,
-    _ control: UnsafeMutablePointer<SearchControl>, maxBytes: Int, reachedGoals: Set<Int>, needsPaths: Bool
+    _ control: UnsafeMutablePointer<SearchControl>, maxBytes: Int, reachedGoals: Set<Int>, needsPaths: Bool,
+    fairness: FairnessCondition?
   ) throws(OutOfMemory) {
-    model = try SetModel(system, options, control, maxBytes: maxBytes)
+    model = try SetModel(system, options, control, fairness: fairness, maxBytes: maxBytes)
     sets = try ReachedSets(model.diagrams, maxBytes: maxBytes)
     self.options = options
     self.extent = extent
@@ -53,7 +58,11 @@ package final class NetworkSetSearch {
     pass = Sweep(model, sets, SetJudge(model, reachedGoals: reachedGoals))
 
     let isBounded = extent.maxDepth != nil
-    if needsPaths || isBounded || options.exactDepthLimit == .max { beginLevels(keeping: true) }
+    if needsPaths || isBounded || options.depthPass == .always { beginLevels(keeping: true) }
+    if !model.atoms.fitLabels {
+      model.learner.giveUp(
+        NetworkSetStatistics.Obstacle(reason: "the temporal properties have too many step predicates"))
+    }
   }
 
   // MARK: Searching
@@ -63,6 +72,10 @@ package final class NetworkSetSearch {
     guard status == .running else { return }
     if let state = initialStates.popFirst() {
       addInitial(state)
+    } else if let swept, work.current > swept.workLimit {
+      (sets, pass, excludedInitialStates) = (swept.sets, swept.pass, swept.excludedInitialStates)
+      levels = nil
+      beginTally()
     } else if !pass.isFinished {
       pass.advance()
     } else if let tally {
@@ -72,8 +85,11 @@ package final class NetworkSetSearch {
     }
     manageMemory()
 
-    guard model.diagrams.isAborted else { return }
-    status = model.learner.obstacle.map { .givenUp($0) } ?? (model.diagrams.isOutOfMemory ? .outOfMemory : .stopped)
+    if model.diagrams.isAborted { status = statusAfterAbort }
+  }
+
+  var statusAfterAbort: Status {
+    model.learner.obstacle.map { .givenUp($0) } ?? (model.diagrams.isOutOfMemory ? .outOfMemory : .stopped)
   }
 
   private func addInitial(_ state: [UInt64]) {
@@ -87,12 +103,27 @@ package final class NetworkSetSearch {
     if levels == nil && pass.judge.hasFinalFinding {
       suspicion = pass.judge.findings.last { !isWitness($0.kind) }?.kind
       beginLevels(keeping: true)
-    } else if levels == nil && sets.stateCount <= options.exactDepthLimit {
+    } else if levels == nil, let workLimit = workForDepth,
+      let second = try? ReachedSets(model.diagrams, maxBytes: maxBytes)
+    {
       knownStateCount = sets.stateCount
+      swept = (sets, pass, excludedInitialStates, workLimit)
+      sets = second
       beginLevels(keeping: false)
     } else {
-      tally = SetTally(model, sets)
+      beginTally()
     }
+  }
+
+  /// Nil if the depth is not wanted, or would cost too much. The levels hardly ever need fewer operations than the sweep.
+  private var workForDepth: Int? {
+    let limit = max(options.leastDepthWork, model.work / 4)
+    return options.depthPass == .auto && model.diagrams.work < limit ? limit : nil
+  }
+
+  private func beginTally() {
+    swept = nil
+    tally = SetTally(model, sets)
   }
 
   private func isWitness(_ kind: SetFinding.Kind) -> Bool {
@@ -122,17 +153,22 @@ package final class NetworkSetSearch {
     model.learner.giveUp(obstacle)
   }
 
-  private func manageMemory() {
+  /// - Parameter other: The sets of a liveness check.
+  func manageMemory(with other: SetWorkspace? = nil) {
     let diagrams = model.diagrams
+    let maxBytes = maxBytes - (other?.byteCount ?? 0)
     diagrams.maxBytes = maxBytes - (byteCount - diagrams.byteCount)
     if diagrams.wantsCollection && !diagrams.isAborted {
       diagrams.collectGarbage { body in
         sets.forEachRoot(body)
+        swept?.sets.forEachRoot(body)
         levels?.forEachRoot(body)
+        other?.forEachRoot(body)
       }
       model.steps.forgetDiagrams()
     }
-    if status == .running && (byteCount > maxBytes || model.isNearlyFull) { diagrams.abortForLackOfMemory() }
+    guard status == .running || other != nil else { return }
+    if byteCount > maxBytes || model.isNearlyFull { diagrams.abortForLackOfMemory() }
   }
 
   // MARK: Progress
@@ -145,6 +181,11 @@ package final class NetworkSetSearch {
   package var work: (current: Int, earlier: Int) { (model.work - workBeforePass, workBeforePass) }
   /// Whether all states are known, so that the search will finish soon.
   package var isNearlyDone: Bool { tally != nil }
+  /// Whether `SetLiveness` can look at the states that have been explored so far.
+  package var isExploring: Bool {
+    status == .running && initialStates.isEmpty && !pass.isFinished && !pass.judge.hasFinalFinding && suspicion == nil
+      && knownStateCount == nil
+  }
   package var stateCount: UInt64 { sets.stateCount }
   package var coreCount: Int { sets.coreCount }
   /// Nil unless the search goes level by level.
@@ -180,5 +221,12 @@ package final class NetworkSetSearch {
   }
 
   /// The states of a shortest path to a finding.
-  package func path(to state: [UInt64], depth: Int) -> [[UInt64]]? { levels?.path(to: state, depth: depth) }
+  package func path(to state: [UInt64], depth: Int) -> [[UInt64]]? {
+    witnessPaths[state] ?? levels?.path(to: state, depth: depth)
+  }
+
+  /// Finds the paths to the witnesses now, because a liveness check that is stopped leaves the diagrams unusable.
+  package func keepWitnessPaths() {
+    for finding in findings { witnessPaths[finding.state] = path(to: finding.state, depth: finding.depth) }
+  }
 }

@@ -81,7 +81,7 @@ final class SetJudge {
     guard !set.isEmpty else { return set }
     var inside = set
     var isPlain = true
-    for predicate in parts.predicates.indices where predicate != CompiledParts.mayStop && isSought[predicate] {
+    for predicate in 0..<parts.atoms.lowerBound where predicate != CompiledParts.mayStop && isSought[predicate] {
       let part = parts.predicates[predicate].part
       let isGoal = parts.goals.contains(predicate)
       model.partition(set, by: predicate, in: core) { lists, status in

@@ -74,7 +74,7 @@ final class SetLearner {
   init(
     _ system: TransitionSystem, _ parts: CompiledParts, _ coder: ContentCoder, _ diagrams: Diagrams,
     _ filters: MessageFilters, _ effects: Effects, _ control: UnsafeMutablePointer<SearchControl>, maxCandidates: Int,
-    in memory: ScratchMemory
+    labeller: StepLabeller?, in memory: ScratchMemory
   ) {
     self.system = system
     self.parts = parts
@@ -84,9 +84,9 @@ final class SetLearner {
     self.control = control
     self.maxCandidates = maxCandidates
     sample = StepSample(system)
-    queries = NetworkQueries(diagrams, filters, control)
+    queries = NetworkQueries(coder.numbers, diagrams, filters, control, in: memory)
     queries.refusesPredicates = system.codeFacts.map { $0.hasImpureMessagePredicate || !$0.isKnown } ?? false
-    runner = SealedRunner(parts, coder, sample, queries, in: memory)
+    runner = SealedRunner(parts, coder, sample, queries, labeller: labeller, in: memory)
     scan = SuccessorScan(system)
     batch = SuccessorBatch(stateWords: coder.stateWords, in: memory)
     listWords = memory.zeros(coder.listWords)
@@ -178,7 +178,8 @@ final class SetLearner {
       let keepsMessage = loaded.message != nil && !step.takesMessage
       diagrams.order.note(sending: sent, after: loaded.message)
       body(step.target)
-      body(effects.number(keepsMessage: keepsMessage, removal: queries.removals[index], sent: sent))
+      let label = index < runner.labels.count ? runner.labels[index] : .none
+      body(effects.number(keepsMessage: keepsMessage, queries.changes[index], label, sent: sent))
     }
   }
 
@@ -215,6 +216,7 @@ final class SetLearner {
       return false
     }
 
+    let failedPart = parts.lastPart.pointee
     let state = state(situation, queries.witness)
     let isHarmless = unlessFailing { [parts, batch] in
       if job.isPredicate { return parts.holds(job.index, in: state) }
@@ -223,7 +225,7 @@ final class SetLearner {
         _, _ in true
       }
     }
-    if isHarmless != nil { giveUp(because: part(of: job), "fails on some combinations of messages") }
+    if isHarmless != nil { giveUp(because: failedPart, "fails on some combinations of messages") }
     return isHarmless == nil
   }
 

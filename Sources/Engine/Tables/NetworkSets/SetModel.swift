@@ -10,6 +10,9 @@ final class SetModel {
   let system: TransitionSystem
   /// `parts` does not retain the closures of these checks.
   let checks: PropertyChecks
+  let atoms: TemporalAtoms
+  /// Nil unless temporal properties are checked.
+  let labeller: StepLabeller?
   let parts: CompiledParts
   let diagrams: Diagrams
   let filters: MessageFilters
@@ -17,20 +20,24 @@ final class SetModel {
   let learner: SetLearner
   let steps: SetSteps
   private let numbers: ContentNumbers
-  private let variants: Variants
+  let variants: Variants
   /// For each core, a chain for each predicate.
   private var predicates: PagedList<Variants.Chain>
+  /// The chains of the predicates that `receive`, by core, predicate and message.
+  private var receiptChains: [[Int]: Variants.Chain] = [:]
   private let memory: ScratchMemory
 
   init(
     _ system: TransitionSystem, _ options: NetworkSetOptions, _ control: UnsafeMutablePointer<SearchControl>,
-    maxBytes: Int
+    fairness: FairnessCondition?, maxBytes: Int
   ) throws(OutOfMemory) {
     let memory = ScratchMemory()
     self.memory = memory
     self.system = system
     checks = PropertyChecks(system)
-    parts = CompiledParts(system, checks, in: memory)
+    atoms = TemporalAtoms(system, includingTemporal: fairness != nil)
+    labeller = fairness.map { [atoms] in StepLabeller(system, atoms, fairness: $0) }
+    parts = CompiledParts(system, checks, atoms: atoms.predicates, in: memory)
     numbers = try ContentNumbers(system.layout, maxValues: options.maxCores, maxMessages: MessageKey.messageLimit)
     diagrams = try Diagrams(numbers.messages, control, maxBytes: maxBytes, leastCollected: options.leastCollected)
     filters = try MessageFilters(numbers.messages, maxBytes: maxBytes)
@@ -38,7 +45,8 @@ final class SetModel {
 
     let coder = ContentCoder(numbers, stateWords: system.layout.words, in: memory)
     learner = SetLearner(
-      system, parts, coder, diagrams, filters, effects, control, maxCandidates: options.maxCandidates, in: memory)
+      system, parts, coder, diagrams, filters, effects, control, maxCandidates: options.maxCandidates,
+      labeller: labeller, in: memory)
     variants = try Variants(diagrams, filters, learner, maxBytes: maxBytes)
     steps = try SetSteps(diagrams, effects, variants, learner, maxBytes: maxBytes)
     predicates = try PagedList(maxBytes: maxBytes)
@@ -57,7 +65,7 @@ final class SetModel {
 
   var bytesBesideDiagrams: Int {
     numbers.byteCount + filters.numbers.byteCount + effects.numbers.byteCount + variants.byteCount + steps.byteCount
-      + predicates.byteCount
+      + predicates.byteCount + 96 * receiptChains.count
   }
 
   var isNearlyFull: Bool {
@@ -82,8 +90,39 @@ final class SetModel {
   /// Divides a set by the value of one of `CompiledParts.predicates`.
   func partition(_ set: Diagram, by predicate: Int, in core: Int, _ body: (Diagram, SetLearner.Status) -> Void) {
     let job = SealedRunner.Job(index: predicate, isPredicate: true)
+    if parts.predicates[predicate].receives { return partition(set, byReceiving: job, in: core, body) }
     variants.partition(set, by: job, in: core, receiving: nil, chain(of: predicate, in: core)) { lists, result in
       body(lists, SetLearner.Status(rawValue: result[0]).unsafelyUnwrapped)
+    }
+  }
+
+  /// Such a predicate is true if it is true with no message shown, or with any message that can be received.
+  private func partition(
+    _ set: Diagram, byReceiving job: SealedRunner.Job, in core: Int, _ body: (Diagram, SetLearner.Status) -> Void
+  ) {
+    var heads: Set<UInt16> = []
+    diagrams.forEachMessage(in: set) { message, isHead in if isHead { heads.insert(message) } }
+
+    var holding = Diagram.empty
+    var failing = Diagram.empty
+    for message in [nil] + heads.sorted() {
+      let key = [core, job.index, message.map(Int.init) ?? -1]
+      var chain = receiptChains[key] ?? Variants.Chain()
+      let others = Situation(core: core, message: message, among: set).others(diagrams)
+      variants.partition(others, by: job, in: core, receiving: message, &chain) { lists, result in
+        let sources = steps.sources(lists, receiving: message)
+        if result[0] == SetLearner.Status.holds.rawValue { holding = diagrams.union(holding, sources) }
+        if result[0] == SetLearner.Status.isError.rawValue { failing = diagrams.union(failing, sources) }
+      }
+      receiptChains[key] = chain
+    }
+
+    let decided = diagrams.subtracting(failing, from: set)
+    for (lists, status) in [
+      (failing, SetLearner.Status.isError), (diagrams.intersection(holding, decided), .holds),
+      (diagrams.subtracting(holding, from: decided), .isFalse),
+    ] where !lists.isEmpty {
+      body(lists, status)
     }
   }
 

@@ -9,7 +9,7 @@ final class SetSelfTest {
     case closure = "a random walk has left the computed sets"
     /// A step depends only on the core, on the received message, and on the answers to its queries.
     case steps = "a learned step differs from the real one"
-    /// The same for the properties, the constraint and `mayStop`.
+    /// The same for the properties and their atoms, the constraint and `mayStop`.
     case predicates = "a learned property differs from the real one"
   }
 
@@ -17,9 +17,11 @@ final class SetSelfTest {
     let action: Int
     let core: Int
     let list: UInt32
+    let label: StepLabel
 
     static func < (left: Successor, right: Successor) -> Bool {
-      (left.action, left.core, left.list) < (right.action, right.core, right.list)
+      (left.action, left.core, left.list, left.label.condition, left.label.stepAtoms)
+        < (right.action, right.core, right.list, right.label.condition, right.label.stepAtoms)
     }
   }
 
@@ -86,27 +88,37 @@ final class SetSelfTest {
       guard action == nil || action == step.action else { return }
       switch step.result {
       case .leads(let target, let effect):
+        let successor = model.effects.image(of: step.others, under: effect)
+        let isIdle = target == core && successor == list
         learned.append(
-          Successor(action: step.action, core: target, list: model.effects.image(of: step.others, under: effect).node))
+          Successor(
+            action: step.action, core: target, list: successor.node, label: compared(step.label, isIdle: isIdle)))
       case .fails: fails = true
       case .violates(let property): violated.insert(property)
       }
     }
 
-    let real = unlessFailing { [scan, checks = model.checks] in
+    let real = unlessFailing { [scan, checks = model.checks, labeller = model.labeller, parts = model.parts] in
       let steps = scan.steps(from: state, action: action)
       let violated = checks.steps.filter { check in
         !steps.allSatisfy { step in evaluating { check.holds(state, step.target) } }
       }
-      return (steps: steps, violated: Set(violated.map(\.index)))
+      let labels = steps.map { labeller?.label(of: $0.choice, nil, state, $0.target, parts) ?? .none }
+      return (steps: steps, labels: labels, violated: Set(violated.map(\.index)))
     }
     guard let real, !fails else { return real == nil && fails }
-    let successors = real.steps.compactMap { step in
+    let successors = zip(real.steps, real.labels).compactMap { step, label in
       model.learner.content(of: step.target).map {
-        Successor(action: step.choice.action, core: $0.core, list: $0.set.node)
+        let label = compared(label, isIdle: $0.core == core && $0.set == list)
+        return Successor(action: step.choice.action, core: $0.core, list: $0.set.node, label: label)
       }
     }
     return successors.sorted() == learned.sorted() && real.violated == violated
+  }
+
+  /// The label of a step that changes nothing is never used. `TakenAtomCheck` decides whether `taken` atoms are exact.
+  private func compared(_ label: StepLabel, isIdle: Bool) -> StepLabel {
+    isIdle ? .none : StepLabel(condition: label.condition, stepAtoms: label.stepAtoms & ~model.atoms.takenAtoms)
   }
 
   private func predicatesAgree(in state: [UInt64], _ core: Int, _ list: Diagram) -> Bool {

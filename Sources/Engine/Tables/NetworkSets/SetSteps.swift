@@ -18,6 +18,7 @@ struct SetStep {
   /// Whether these are all the lists in question from which the message can be received.
   let isUnconditional: Bool
   let result: Result
+  var label: StepLabel = .none
 }
 
 /// The steps of each core. They are learned when a set first has a message that can be received in that core.
@@ -160,6 +161,35 @@ final class SetSteps {
     }
   }
 
+  /// Calls the body with each step that has been learned for a core, in no particular set.
+  @inline(__always)
+  func forEachLearnedStep(from core: Int, _ body: (LearnedStep) -> Void) {
+    let moves = moves(of: core)
+    work &+= 1 &+ moves.count / 8
+    for move in moves where move.target != Move.nothing {
+      guard move.target == Move.branch else {
+        body(LearnedStep(move))
+        continue
+      }
+      guard branches[move.effect].property < 0 else { continue }
+      variants.forEach(in: branches[move.effect].variants) { conditions, result in
+        for index in stride(from: 1, to: result.count, by: 2) {
+          let move = Move(target: result[index], effect: result[index + 1], message: move.message, action: move.action)
+          body(LearnedStep(move, conditions: conditions))
+        }
+      }
+    }
+  }
+
+  /// Calls the body once with each message that could be received in some state of a core, even if nothing receives it.
+  func forEachLearnedMessage(in core: Int, _ body: (UInt16) -> Void) {
+    var last = Move.noMessage
+    for move in moves(of: core) where move.message != last && move.message != Move.noMessage {
+      last = move.message
+      body(last)
+    }
+  }
+
   /// Whether a learned step of a core can lead to another core.
   func mayLead(from core: Int, to target: Int) -> Bool {
     moves(of: core).contains { $0.target == target || $0.target == Move.branch }
@@ -190,7 +220,7 @@ final class SetSteps {
     body(
       SetStep(
         action: action, message: message, others: others, isUnconditional: isUnconditional && failing.isEmpty,
-        result: .leads(toCore: Int(move.target), effect)))
+        result: .leads(toCore: Int(move.target), effect), label: effects.label(of: move.effect)))
   }
 
   private func take(

@@ -81,7 +81,7 @@ final class Sweep: SetPass {
     let facts = diagrams.messages.facts
     func isWanted(_ move: SetSteps.Move) -> Bool {
       guard move.target == core else { return false }
-      guard move.effect == Effects.none else { return true }
+      guard model.effects.onlyTakes(move.effect) else { return true }
       return move.message != SetSteps.Move.noMessage && lossy &>> facts[Int(move.message)].network & 1 == 0
     }
 
@@ -147,7 +147,7 @@ final class Sweep: SetPass {
       let learner = model.learner
       guard learner.learn(job, Situation(core: core, message: UInt16(message), others: .silent)),
         !learner.hasConditions,
-        learner.result.count == 3, learner.result[1] == core, learner.result[2] == Effects.none,
+        learner.result.count == 3, learner.result[1] == core, model.effects.onlyTakes(learner.result[2]),
         learner.order(of: network) != .fifo
       else { continue }
       cores[core].lossyNetworks |= 1 << network

@@ -84,7 +84,17 @@ final class Variants {
     }
   }
 
-  private func lists(of set: Diagram, meeting conditions: UInt32) -> Diagram {
+  /// Calls the body with the conditions and the result of each variant.
+  @inline(__always)
+  func forEach(in chain: Chain, _ body: (_ conditions: UInt32, UnsafeMutableBufferPointer<UInt32>) -> Void) {
+    var variant = chain.newest
+    while variant != 0 {
+      body(variants[variant].conditions, sequences[variants[variant].result])
+      variant = variants[variant].older
+    }
+  }
+
+  func lists(of set: Diagram, meeting conditions: UInt32) -> Diagram {
     let words = sequences[conditions]
     var set = set
     for index in stride(from: 0, to: words.count, by: 2) where !set.isEmpty {

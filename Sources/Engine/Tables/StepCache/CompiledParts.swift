@@ -37,15 +37,21 @@ struct CompiledParts {
   struct Predicate {
     let holds: Closure
     let part: SpecificationPart
+    /// Whether the predicate runs an action's guard, which sees only the message that it could receive.
+    var receives: Bool = false
   }
 
   enum StepChecks: BitwiseCopyable {
     case all, none
     /// A position in `stepProperties`.
     case only(Int)
+
+    /// Whether the caller wants the step itself, and not just the value of one property.
+    var includesStep: Bool { if case .only = self { false } else { true } }
   }
 
-  /// The positions in `predicates` of the two that every system has. The invariants and goals follow them.
+  /// The positions in `predicates` of the two that every system has. The invariants, the goals and the atoms
+  /// of temporal properties follow them.
   static var constraint: Int { 0 }
   static var mayStop: Int { 1 }
 
@@ -53,6 +59,7 @@ struct CompiledParts {
   let predicates: UnsafeMutableBufferPointer<Predicate>
   let invariants: Range<Int>
   let goals: Range<Int>
+  let atoms: Range<Int>
   /// The part that was called last, so that a stopped search can name an evaluation that never ends.
   let lastPart: UnsafeMutablePointer<SpecificationPart>
   let callCount: UnsafeMutablePointer<Int>
@@ -61,7 +68,7 @@ struct CompiledParts {
   private let unusedBytes: Blanks
 
   @_optimize(none)
-  init(_ system: TransitionSystem, _ checks: PropertyChecks, in memory: ScratchMemory) {
+  init(_ system: TransitionSystem, _ checks: PropertyChecks, atoms: [Predicate] = [], in memory: ScratchMemory) {
     actions = memory.copy(
       of: system.actions.map { action in
         var takesMessage: Closure?
@@ -80,9 +87,10 @@ struct CompiledParts {
     let properties = (checks.invariants + checks.goals).map {
       Predicate(holds: Closure(of: $0.holds), part: .property($0.index))
     }
-    predicates = memory.copy(of: fixed + properties)
+    predicates = memory.copy(of: fixed + properties + atoms)
     invariants = fixed.count..<fixed.count + checks.invariants.count
-    goals = invariants.upperBound..<predicates.count
+    goals = invariants.upperBound..<fixed.count + properties.count
+    self.atoms = goals.upperBound..<predicates.count
     stepProperties = memory.copy(
       of: checks.steps.map { Predicate(holds: Closure(ofStep: $0.holds), part: .property($0.index)) })
 

@@ -68,6 +68,8 @@ final class SealedRunner {
   let steps: FlatList<RememberedStep> = FlatList()
   let sent: FlatList<UInt16> = FlatList()
   let answers: FlatList<NetworkAnswer> = FlatList()
+  /// The label of each step, if the runner has a `StepLabeller`.
+  let labels: FlatList<StepLabel> = FlatList()
   private(set) var value: Bool = false
   /// Whether the last `run` did not end, and was abandoned by the watchdog.
   private(set) var wasAbandoned: Bool = false
@@ -76,6 +78,7 @@ final class SealedRunner {
   private let coder: ContentCoder
   private let sample: StepSample
   private let queries: NetworkQueries?
+  private let labeller: StepLabeller?
   private let source: UnsafeMutablePointer<UInt64>
   private let record: UnsafeMutablePointer<UInt64>
   private let batch: SuccessorBatch
@@ -86,9 +89,10 @@ final class SealedRunner {
 
   init(
     _ parts: CompiledParts, _ coder: ContentCoder, _ sample: StepSample, _ queries: NetworkQueries? = nil,
-    in memory: ScratchMemory
+    labeller: StepLabeller? = nil, in memory: ScratchMemory
   ) {
     self.queries = queries
+    self.labeller = labeller
     self.parts = parts
     self.coder = coder
     self.sample = sample
@@ -101,6 +105,7 @@ final class SealedRunner {
     steps.deallocate()
     sent.deallocate()
     answers.deallocate()
+    labels.deallocate()
   }
 
   /// Prepares to run code in a state. The state's list must stay in place until the last `run`.
@@ -125,6 +130,7 @@ final class SealedRunner {
     self.job = job
     steps.removeAll()
     sent.removeAll()
+    labels.removeAll()
     return guarded { Unmanaged<SealedRunner>.fromOpaque($0!)._withUnsafeGuaranteedRef { $0.runJob() } }
   }
 
@@ -233,7 +239,7 @@ final class SealedRunner {
       return .needsWholeState
     }
     // If `removeAll` has hidden the received message, any copy in the successor was sent afterwards.
-    let removal = queries?.noteRemoval(in: bytes)
+    let removal = queries?.noteChanges(in: bytes)
     let isRemoved = received.map { removal?.contains($0) ?? false } ?? false
 
     // On a FIFO network, a message that stays in flight differs from one that is received and sent again.
@@ -253,6 +259,10 @@ final class SealedRunner {
     if isBack && !isRemoved { return .needsWholeState }
     guard hasNumbers, let target = coder.numbers.core(of: successor) else { return .failed }
 
+    if let labeller, job.checks.includesStep {
+      labels.append(
+        labeller.label(of: Path.Choice(action: job.index, ordinal: ordinal), received, source, successor, parts))
+    }
     steps.append(
       RememberedStep(
         target: UInt32(target), action: UInt16(job.index),

@@ -104,6 +104,7 @@ final class EventChannel: Sendable {
       queued: progress.queued, seconds: progress.elapsed / .seconds(1), memory: progress.memory,
       property: progress.property, activity: progress.activity?.message)
     event.statesOfRanks = progress.statesOfRanks
+    event.visits = progress.visits
     event.coreCount = progress.coreCount
     event.hardlyRunsCode = progress.hardlyRunsCode
     event.suggestions = suggestions?.json

@@ -33,8 +33,7 @@ extension CheckTask {
     }
   }
 
-  /// Finds out whether a stopped search would finish with network sets, if symmetry or temporal properties have ruled
-  /// them out.
+  /// Finds out whether a stopped search would finish with network sets, if symmetry or quantities have ruled them out.
   func tryNetworkSets(after result: CheckResult, _ checker: Checker) -> Checker.NetworkSetTrial? {
     guard let reason = result.stopReason, [.timeout, .interrupt, .memory].contains(reason),
       result.verdict == .inconclusive, !result.isComplete, result.distinctStates >= 1_000,
@@ -55,7 +54,7 @@ extension CheckTask {
       "\(changes.compactMap(\.self).joined(separator: " and ")), the search can use network sets, and \(outcome)", at: 0
     )
     if !trial.dropsSymmetry {
-      let effect = "check all but the temporal properties, for all networks of a state at once"
+      let effect = "check all but the temporal properties and quantities, for all networks of a state at once"
       result.facts.size?.suggestions.insert(Suggestion(effect: effect, options: ["--safety"]), at: 0)
     }
   }

@@ -144,7 +144,7 @@ struct CheckTask: ModelTask {
       case .violates(let name): system.properties.contains { $0.name == name && $0.isTemporal }
       }
 
-    if model.expectation.depth != nil && !target.subject.isChanged { options.networkSets.exactDepthLimit = .max }
+    if model.expectation.depth != nil && !target.subject.isChanged { options.networkSets.depthPass = .always }
 
     let bounds = Bounds(request.extent, memory: request.memory)
     var checker = Checker(system, bounds: bounds, options: options)

@@ -29,7 +29,11 @@ struct ReductionTask: ModelTask {
       result.reductions.relation =
         system.faultLimits == nil ? analysis.relation : analysis.relation?.sharingBudget(of: system)
     }
-    if analysis.summary.leavesOutValues || !onlyIfWorthwhile { result.reductions.deadFields = analysis.deadFields }
+    // The analysis does not see the fields that a timeout reads to decide whether it counts against the fault budget.
+    let hasUnseenReads = system.faultLimits != nil && system.actions.contains(where: \.hasWrittenFaultCondition)
+    if (analysis.summary.leavesOutValues || !onlyIfWorthwhile) && !hasUnseenReads {
+      result.reductions.deadFields = analysis.deadFields
+    }
     return (result, analysis.summary.shortfalls)
   }
 

@@ -22,7 +22,7 @@ package final class FlatComparison {
       unlessFailing {
         var steps: [[UInt64]] = []
         scan.forEachSuccessor(of: state, action: action) { choice, successor in
-          let isFair = evaluating { system.actions[action].isFair?(state, choice.ordinal) } ?? true
+          let isFair = evaluating { system.actions[action].writtenConditions?(state, choice.ordinal) } ?? true
           let target = system.canonical(Array(UnsafeBufferPointer(start: successor, count: state.count)))
           steps.append([choice.ordinal.word, isFair ? 1 : 0] + target)
           return true

@@ -85,7 +85,7 @@ final class BehaviourDigest {
     var sum: UInt64 = 0
     for (choice, target, weight) in steps {
       let rate = evaluating { system.actions[index].rate?(state, choice.ordinal) }
-      let isFair = evaluating { system.actions[index].isFair?(state, choice.ordinal) }
+      let isFair = evaluating { system.actions[index].writtenConditions?(state, choice.ordinal) }
       sum &+= [weight, rate].reduce(mix(Self.hash(of: target), Self.hash(of: isFair))) { mix($0, Self.hash(of: $1)) }
     }
     return (sum, steps.map(\.target))

@@ -58,7 +58,10 @@ extension Action {
   }
 
   private func fair(types: [Any.Type], _ holds: @escaping (UnsafeRawPointer, Int) -> Bool) -> Action {
-    with { $0.restrictFairness(to: holds, types: types) }
+    with { table in
+      table.requireParameters(types, for: "fair(for:)")
+      table.isFair = { [isFair = table.isFair] state, k in (isFair?(state, k) ?? true) && holds(state, k) }
+    }
   }
 }
 
@@ -66,13 +69,12 @@ extension ActionTable {
   /// Makes lowering refuse the action. An earlier reason takes precedence.
   mutating func refuse(_ reason: String) { flaw = { [flaw] in flaw() ?? reason } }
 
-  /// - Parameter types: The types that the condition expects of the first parameters.
-  fileprivate mutating func restrictFairness(to holds: @escaping (UnsafeRawPointer, Int) -> Bool, types: [Any.Type]) {
+  /// Makes lowering refuse the action unless its first parameters have the types that a modifier expects.
+  mutating func requireParameters(_ types: [Any.Type], for modifier: String) {
     if let difference = zip(types, parameterTypes).first(where: { $0 != $1 }) {
-      refuse("fair(for:) expects a parameter of type \(difference.0), but the parameter has type \(difference.1)")
+      refuse("\(modifier) expects a parameter of type \(difference.0), but the parameter has type \(difference.1)")
     }
-    if types.count > parameterTypes.count { refuse("fair(for:) lists more parameters than the action has") }
-    isFair = { [isFair] state, k in (isFair?(state, k) ?? true) && holds(state, k) }
+    if types.count > parameterTypes.count { refuse("\(modifier) lists more parameters than the action has") }
   }
 }
 

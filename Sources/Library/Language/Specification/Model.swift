@@ -257,7 +257,7 @@ public struct Model {
         system.actions[index].compatibility.requestedExpiryFairness = nil
         system.actions[index].fairness = fairness
         system.actions[index].isFair = nil
-        if !names.isEmpty { system.actions[index].isFairOnlyWithoutFault = false }
+        if !names.isEmpty && !action.hasWrittenFaultCondition { system.actions[index].isFairOnlyWithoutFault = false }
       }
     }
     if !fairness.isEmpty { try system.validateFairness() }

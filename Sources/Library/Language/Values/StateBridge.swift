@@ -190,7 +190,9 @@ struct StateBridge {
     adapted.instanceCount = reading(action.instanceCount)
     adapted.arguments = reading(instance: action.arguments)
     adapted.isFair = action.isFair.map { judging(instance: $0) }
-    adapted.isFaulty = action.isFaulty.map { isFlat ? judging(instance: $0) : reading(instance: $0) }
+    adapted.isFaulty = action.isFaulty.map {
+      isFlat || action.hasWrittenFaultCondition ? judging(instance: $0) : reading(instance: $0)
+    }
     adapted.takesMessage = action.takesMessage.map { reading(instance: $0) }
     adapted.messageOffset = action.messageOffset.map { reading(instance: $0) }
     adapted.rate = action.rate.map { judging(instance: $0) }

@@ -379,7 +379,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if let directEvery { options.tables.directInterval = directEvery }
     options.networkSets.use = networkSets ?? .auto
     // Only programs need the exact depth, and they read it from JSON.
-    if !json.isSet { options.networkSets.exactDepthLimit = 0 }
+    if !json.isSet { options.networkSets.depthPass = .never }
 
     if let checkpoint {
       options.checkpoint = CheckpointOptions(folder: checkpoint)

@@ -162,7 +162,8 @@ struct ModelSearch: Sendable {
       let perSecond: Int = rate.note(progress.distinctStates, at: progress.seconds)
       // A narrow terminal cuts off the end, so the reason why the counts stand still comes first.
       let parts: [String?] = [
-        progress.property.map { "checking \"\($0)\"" }, progress.activity, "\(grouped(progress.distinctStates)) states",
+        progress.property.map { "checking \"\($0)\"" }, progress.visits > 0 ? counted(progress.visits, "visit") : nil,
+        progress.activity, "\(grouped(progress.distinctStates)) states",
         "\(grouped(perSecond))/s", progress.coreCount != nil && progress.depth == 0 ? nil : "depth \(progress.depth)",
         progress.coreCount.map { "\(grouped($0)) cores" } ?? "\(grouped(progress.queued)) queued",
         formatted(bytes: progress.memory), formatted(seconds: progress.seconds),

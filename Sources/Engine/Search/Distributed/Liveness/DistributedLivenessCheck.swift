@@ -24,7 +24,7 @@ struct DistributedLivenessCheck {
     if system.hasFairnessWithinOrbits { searched.isSymmetric = false }
 
     // To look for any fair behaviour, search for a violation of the property `false`.
-    let anything = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
+    let anything = try? ProductAutomaton(violating: .never)
     let graph = ReversedGraph(searched, rounds)
     defer { liveness.current = nil }
 
