@@ -79,8 +79,7 @@ struct RandomProgress: Specification {
     switch draw(4, rule, node, below: 9) {
     case 0, 1: s.x = (s.x + 1) % 3
     case 2, 3: s.x = draw(5, rule, node, below: 3)
-    case 4: s.y = 1
-    case 5: if draw(5, below: 2) == 0 { s.y = s.x % 2 }
+    case 4: if draw(5, below: 4) == 0 { s.y = s.x % 2 }
     default: break
     }
 
@@ -92,10 +91,10 @@ struct RandomProgress: Specification {
     }
   }
 
-  private func hasRoom(_ s: State) -> Bool { s.main.count + s.side.count < 3 }
+  private func hasRoom(_ s: State) -> Bool { s.main.count + s.side.count < 2 }
 
   private func fairness(_ rule: Int) -> Fairness {
-    let whole: [Fairness] = [.none, .weak, .strong, .weak.together("group"), .strong.together("group")]
+    let whole: [Fairness] = [.none, .weak, .strong, .weak.together("weak"), .strong.together("strong")]
     let each: [Fairness] = [.weak.each, .weak.each, .strong.each, .strong.each, .strong.each, .strong.each(0), .strong]
     return (whole + each)[draw(10, rule, below: whole.count + each.count)]
   }
@@ -117,7 +116,7 @@ struct RandomProgress: Specification {
 
   private func receive(_ rule: Int, from network: WritableKeyPath<State, Post>) -> Action<State> {
     Action("Receive\(rule)", receiving: network, fairness: fairness(rule)) { (s: State, note: Note) -> Bool in
-      guard note.kind == rule % 2, leavesConstraint || s.main.count + s.side.count < 5 else { return false }
+      guard note.kind == rule % 2, leavesConstraint || s.main.count + s.side.count < 4 else { return false }
       return draw(13, rule, note.to, below: 3) > 0 || test(s, rule, note.to)
     } then: { s, note in
       act(&s, rule, note.to, sending: draw(14, rule, note.to, below: 2), after: note)
@@ -125,7 +124,7 @@ struct RandomProgress: Specification {
   }
 
   private var tick: Action<State> {
-    Action("Tick", fairness: fairness(8)) { (s: State) -> Bool in
+    Action("Tick", fairness: [.none, .weak, .strong][draw(10, 8, below: 3)]) { (s: State) -> Bool in
       draw(15, below: 2) == 0 || s.main.allSatisfy { $0.age < 1 }
     } then: { s in
       if draw(16, below: 3) == 0 { s.main.removeAll { $0.age == 1 } }
@@ -135,17 +134,32 @@ struct RandomProgress: Specification {
     }
   }
 
+  /// Only the lists themselves can show whether a cycle disables this action, because its guard asks about the network.
+  private var finish: Action<State> {
+    Action("Finish", fairness: draw(23, below: 6) == 0 ? .strong : .weak) { (s: State) -> Bool in
+      switch draw(24, below: 4) {
+      case 0: !s.main.contains(note(draw(25, below: 4)))
+      case 1: s.main.count { $0.to == 0 } < 3
+      case 2: s.main.count { $0.kind == 1 } < 2
+      default: !s.main.contains { $0.kind == 1 && $0.to == s.x }
+      }
+    } then: { s in
+      s.y = 1
+    }
+  }
+
   var actions: Actions<State> {
     for rule in 0..<3 { start(rule) }
     for rule in 3..<5 { receive(rule, from: \.main) }
     for rule in 5..<7 where networkCount == 2 { receive(rule, from: \.side) }
     if hasAges { tick }
+    finish
     Action("Lose", losing: \.main)
     Action("LoseSide", losing: \.side)
   }
 
   func constraint(_ s: State) -> Bool {
-    leavesConstraint ? s.main.count + s.side.count < 4 : seed % 9 != 5 || s.x != 2 || s.y == 0
+    leavesConstraint ? s.main.count + s.side.count < 3 : seed % 9 != 5 || s.x != 2 || s.y == 0
   }
 
   func mayStop(_ s: State) -> Bool { true }
@@ -153,12 +167,13 @@ struct RandomProgress: Specification {
   // MARK: Properties
 
   private func goal(_ s: State, _ rule: Int) -> Bool {
-    switch draw(19, rule, below: 6) {
+    switch draw(19, rule, below: 8) {
     case 0: s.x == draw(20, rule, below: 3)
     case 1: s.x != draw(20, rule, below: 3)
     case 2: s.y == 1 || s.x == 2
     case 3: !s.main.contains(note(draw(20, rule, below: 4)))
     case 4: s.main.contains { $0.kind == draw(20, rule, below: 2) }
+    case 5, 6: s.y == 1
     default: s.x > 0 && test(s, rule, 1)
     }
   }
@@ -175,7 +190,7 @@ struct RandomProgress: Specification {
     case 6: return formula(left) && next(formula(right))
     case 7: return !formula(left)
     case 8: return enabled(action)
-    case 9: return seed % 2 == 0 ? taken(action) : taken("Act0", Node(uncheckedOrdinal: 1))
+    case 9 where seed % 2 == 0: return seed % 4 == 0 ? taken(action) : taken("Act0", Node(uncheckedOrdinal: 1))
     case 10: return step { before, after in before.x != after.x || !before.main.contains(note(0)) }
     default: return now { s in goal(s, position) }
     }

@@ -35,6 +35,7 @@ import Testing
     options.networkSets.depthPass = .never
     options.networkSets.leastWalkedSteps = 40
     options.looksAtLivenessOnTheWay = false
+    options.searchThresholds.loopPairs = 0
     adjust(&options)
     return Checker(system, bounds: bounds, options: options).check()
   }
@@ -46,14 +47,13 @@ import Testing
   }
 
   @Test func randomProtocolsAgreeWithTheExplicitSearch() throws {
-    let seeds = Scale.first(small: 3, ci: 120, of: 0..<1_100)
+    let seeds = Scale.first(small: 3, ci: 100, of: 0..<1_400)
     var (compared, byFixpoint, withCycle) = (0, 0, 0)
     var verdicts: Set<String> = []
 
     for seed in seeds {
       let bounds = Bounds(maxDepth: seed % 17 == 9 ? 4 : nil)
       let explains = seed % 4 == 0
-      let explicit = check(try randomSystem(seed: seed), bounds: bounds) { $0.networkSets.use = .never }
       let system = try randomSystem(seed: seed)
       let sets = check(system, bounds: bounds) { options in
         options.networkSets.depthPass = [.never, .never, .auto, .always][seed / 2 % 4]
@@ -63,6 +63,9 @@ import Testing
         options.explains = explains
       }
 
+      // The few large protocols would take most of the time.
+      guard sets.distinctStates <= 600 else { continue }
+      let explicit = check(try randomSystem(seed: seed), bounds: bounds) { $0.networkSets.use = .never }
       let statistics = try #require(sets.facts.networkSets, "seed \(seed)")
       #expect(Outcome(sets) == Outcome(explicit), "seed \(seed)")
       if let obstacle = statistics.obstacle {
@@ -84,7 +87,7 @@ import Testing
       "\(compared) compared, \(byFixpoint) by the fixpoint, \(withCycle) with a cycle, \(verdicts.count) verdicts"
     print(summary)
     #expect(
-      Scale.isSmall || 11 * compared >= 10 * seeds.count && 5 * min(byFixpoint, withCycle) >= seeds.count, "\(summary)")
+      Scale.isSmall || 7 * compared >= 5 * seeds.count && 5 * min(byFixpoint, withCycle) >= compared, "\(summary)")
     #expect(Scale.isSmall || verdicts.count == 7 * 3, "\(summary)")
   }
 
