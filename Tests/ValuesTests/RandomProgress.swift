@@ -179,7 +179,8 @@ struct RandomProgress: Specification {
   }
 
   private func formula(_ position: Int) -> Formula<State> {
-    let (left, right) = (2 * position, 2 * position + 1)
+    let left = 2 * position
+    let right = 2 * position + 1
     let action = ["Act0", "Act1", "Receive3", "Receive4"][draw(21, position, below: 4)]
     switch draw(22, position, below: 8) + (position < 8 ? 0 : 8) {
     case 0, 1: return always(eventually(formula(8 + position)))

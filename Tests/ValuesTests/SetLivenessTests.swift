@@ -48,7 +48,9 @@ import Testing
 
   @Test func randomProtocolsAgreeWithTheExplicitSearch() throws {
     let seeds = Scale.first(small: 3, ci: 100, of: 0..<1_400)
-    var (compared, byFixpoint, withCycle) = (0, 0, 0)
+    var compared = 0
+    var byFixpoint = 0
+    var withCycle = 0
     var verdicts: Set<String> = []
 
     for seed in seeds {

@@ -28,10 +28,12 @@ final class NetworkSetSupervisor {
   /// The sets keep their turn while they need less than this share of the explicit search's work for their states.
   private static var payingShare: Double { 1 / 2 }
   /// With temporal properties, the explicit search gets another level once it has done less than this share of the work.
-  private static var explicitShare: Double { 1 / 32 }
+  private static var explicitShare: Double { 1 / 64 }
   /// The sets look for a lasso whenever their work has grown by this factor, and spend this part of it on that.
   private static var lassoSearchFactor: Int { 4 }
-  private static var lassoSearchPart: Int { 8 }
+  private static var lassoSearchPart: Int { 12 }
+  /// The time of running one action in a state, without a cache.
+  private static var workPerAction: Double { 8 }
 
   /// Nil before the first turn, and after the sets have been given up.
   private(set) var search: NetworkSetSearch?
@@ -51,6 +53,7 @@ final class NetworkSetSupervisor {
   private let liveness: Liveness?
   private lazy var conditions: FairnessConditions = FairnessConditions(setup.system)
   private var nextLassoSearch: Int
+  private lazy var checksProgress: Bool = liveness != nil || setup.system.properties.contains { $0.kind == .possible }
 
   init(_ setup: SearchSetup, _ liveness: Liveness?, _ control: UnsafeMutablePointer<SearchControl>) {
     self.setup = setup
@@ -134,11 +137,13 @@ final class NetworkSetSupervisor {
       * Double(explicit.counters.generatedStates)
   }
 
-  /// What the explicit search would need for the states of the sets. A liveness check takes their steps a second time.
+  /// What the explicit search would need for the states of the sets.
   private func savedWork(by search: NetworkSetSearch, after explicit: ExplicitSearch) -> Double {
     let states = Double(search.stateCount) + Double(search.knownStateCount ?? 0) / 4
-    let passes: Double = liveness != nil || setup.system.properties.contains { $0.kind == .possible } ? 2 : 1
-    return passes * states * work(of: explicit) / Double(max(1, explicit.counters.exploredStates))
+    let workPerState = work(of: explicit) / Double(max(1, explicit.counters.exploredStates))
+    guard checksProgress else { return states * workPerState }
+    // A liveness check takes all steps again. It can use the transition cache, but not the step cache.
+    return states * (2 * workPerState + (suitsStepCache ? Self.workPerAction * Double(setup.system.actions.count) : 0))
   }
 
   private func pays(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {

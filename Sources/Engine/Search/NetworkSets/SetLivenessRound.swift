@@ -140,7 +140,8 @@ final class SetLivenessRound {
   {
     let isOwed = liveness?.explains == true || outcome.isCheapToExplain(assumptions: conditions.assumptions.count)
     let allowed = isOwed ? .max : max(options.leastExplanationWork, sets.work / 8)
-    guard workOfCheck < allowed else { return nil }
+    // An assumption that is not needed costs as much as the check, and one that is needed far less.
+    guard workOfCheck / 2 * conditions.assumptions.count < allowed else { return nil }
 
     let remainingWork = exchange(&sets.remainingWork, with: allowed)
     defer { sets.remainingWork = remainingWork }

@@ -33,7 +33,8 @@ extension Diagrams {
   }
 
   func intersection(_ left: Diagram, _ right: Diagram) -> Diagram {
-    var (left, right) = (left, right)
+    var left = left
+    var right = right
     while left != right && self[left].key != self[right].key {
       left = lists(of: left, from: self[right].key)
       right = lists(of: right, from: self[left].key)

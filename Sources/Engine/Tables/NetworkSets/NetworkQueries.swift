@@ -320,7 +320,8 @@ final class NetworkQueries {
     guard let old = probe.current else { return }
     messages.writeRecord(of: image, in: network(sealedAs: transport), transport: transport, to: record)
     guard let new = numbers.message(of: record) else { raiseSignal(.networkRead) }
-    let (before, after) = (messages.facts[Int(old)], messages.facts[Int(new)])
+    let before = messages.facts[Int(old)]
+    let after = messages.facts[Int(new)]
     if before.order == .fifo && before.queue != after.queue { refuse(.updateOfLink) }
     if !update.add(old, becoming: new) { refuse(.sideEffect) }
     diagrams.order.note(new, replacing: old)

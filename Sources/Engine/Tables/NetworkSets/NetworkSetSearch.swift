@@ -73,7 +73,9 @@ package final class NetworkSetSearch {
     if let state = initialStates.popFirst() {
       addInitial(state)
     } else if let swept, work.current > swept.workLimit {
-      (sets, pass, excludedInitialStates) = (swept.sets, swept.pass, swept.excludedInitialStates)
+      sets = swept.sets
+      pass = swept.pass
+      excludedInitialStates = swept.excludedInitialStates
       levels = nil
       beginTally()
     } else if !pass.isFinished {

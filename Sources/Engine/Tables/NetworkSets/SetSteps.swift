@@ -165,7 +165,7 @@ final class SetSteps {
   @inline(__always)
   func forEachLearnedStep(from core: Int, _ body: (LearnedStep) -> Void) {
     let moves = moves(of: core)
-    work &+= 1 &+ moves.count / 8
+    work &+= 1 &+ moves.count / 2
     for move in moves where move.target != Move.nothing {
       guard move.target == Move.branch else {
         body(LearnedStep(move))

@@ -1,14 +1,21 @@
+import DistCheckGraphs
 import DistCheckKernel
+import DistCheckRuntime
 
 /// Looks for a fair cycle with all marks of the automaton, in one component of a product at a time.
 ///
 /// `candidates` are the states that may still lie on such a cycle. Four rules remove edges and candidates, and the
 /// component splits as it loses edges. Only the last rule, which is needed for exactness, closes sets under steps.
 final class FairCycleSearch {
-  /// The fair steps of one node that belong to one condition, whether they stay in the component or not.
-  private struct Offer {
+  /// A step that belongs to an assumed condition, whether it stays in the component or not.
+  private struct FairStep: BitwiseCopyable {
     let node: Int32
-    let steps: ArraySlice<LearnedStep>
+    let condition: Int32
+    let step: LearnedStep
+    let isUnconditional: Bool
+
+    /// Identifies the condition together with the message.
+    var receipt: Int { Int(condition) << 16 | Int(step.message) }
   }
 
   let candidates: DiagramArray
@@ -21,8 +28,14 @@ final class FairCycleSearch {
   private let images: StepImages
   private let closure: SetClosure
   private let kept: DiagramArray
+  private let disabled: DiagramArray
   private var traffic: MessageTraffic
   private var strengths: [Fairness.Strength?] = []
+  /// The fair steps of the current component, in the order of their nodes.
+  private let fairSteps: FlatList<FairStep> = FlatList()
+  private let chosen: FlatList<LearnedStep> = FlatList()
+  /// The rows of the product's components, except those that are known to have no cycle under any fairness.
+  private var rows: [Int]
 
   init(_ product: SetProduct) {
     self.product = product
@@ -33,6 +46,17 @@ final class FairCycleSearch {
     traffic = MessageTraffic(images)
     candidates = DiagramArray(count: product.nodeCount, in: workspace)
     kept = DiagramArray(count: product.nodeCount, in: workspace)
+    disabled = DiagramArray(count: product.nodeCount, in: workspace)
+
+    // Cores are numbered as they are found, so this order prefers short lassos.
+    let components = product.components
+    let firstNodes = components.offsets.dropLast().map { components.elements[$0] }
+    rows = firstNodes.indices.sorted { firstNodes[$0] < firstNodes[$1] }
+  }
+
+  deinit {
+    fairSteps.deallocate()
+    chosen.deallocate()
   }
 
   /// Returns a component with a fair cycle, or nil if there is none. Among the `candidates` of the result, every
@@ -41,29 +65,39 @@ final class FairCycleSearch {
   /// - Parameter strengths: For each fairness condition, how it is assumed.
   func find(assuming strengths: [Fairness.Strength?]) throws(SetHalt) -> SetComponent? {
     self.strengths = strengths
-    defer { workspace.graphBytes = 0 }
-    // Cores are numbered as they are found, so this order prefers short lassos.
-    let components = product.components
-    let firstNodes = components.offsets.dropLast().map { components.elements[$0] }
-    for row in firstNodes.indices.sorted(by: { firstNodes[$0] < firstNodes[$1] }) {
-      for node in components[row] { candidates[node] = product.reached[node] }
-      var open = [SetComponent(components[row], in: product, within: candidates)]
-      workspace.graphBytes = 3 * open[0].byteCount
+    var acyclic: Set<Int> = []
+    defer {
+      workspace.graphBytes = 0
+      rows.removeAll(where: acyclic.contains)
+    }
 
-      while var component = open.popLast() {
-        try workspace.pause()
-        dropUnbalancedEdges(of: &component)
-        guard hasAllMarks(component) else { continue }
-        if let parts = component.parts {
-          open += parts.reversed()
-          continue
-        }
+    for row in rows {
+      let nodes = product.components[row]
+      for node in nodes { candidates[node] = product.reached[node] }
+      var whole = SetComponent(nodes, in: product, within: candidates)
+      workspace.graphBytes = 3 * whole.byteCount
+      dropUnbalancedEdges(of: &whole)
+      try workspace.pause()
+      if !hasAllMarks(whole) { acyclic.insert(row) } else if let found = try find(in: whole) { return found }
+    }
+    return nil
+  }
 
-        let offers = offers(in: component)
-        try cutStates(of: component, offers)
-        if try !dropDeadEdges(of: &component), try !shrink(component, offers) { return component }
-        open.append(component)
+  private func find(in whole: consuming SetComponent) throws(SetHalt) -> SetComponent? {
+    var open = [whole]
+    while var component = open.popLast() {
+      dropUnbalancedEdges(of: &component)
+      try workspace.pause()
+      guard hasAllMarks(component) else { continue }
+      if let parts = component.parts {
+        open += parts.reversed()
+        continue
       }
+
+      listFairSteps(of: component)
+      try cutStates(of: component)
+      if try !dropDeadEdges(of: &component), try !shrink(component) { return component }
+      open.append(component)
     }
     return nil
   }
@@ -73,30 +107,41 @@ final class FairCycleSearch {
       && component.edges.reduce(0) { $0 | product.marks(of: $1) }.nonzeroBitCount == product.automaton.markCount
   }
 
-  /// The offers of each assumed condition, in the order of the conditions.
-  private func offers(in component: SetComponent) -> [(condition: Int, offers: [Offer])] {
-    var offers: [Int: [Offer]] = [:]
+  private func listFairSteps(of component: SetComponent) {
+    fairSteps.removeAll()
     for node in component.nodes where !candidates[node].isEmpty {
-      var steps: [LearnedStep] = []
-      images.forEachStep(from: product.core(of: node)) { step in
-        if case let condition = images.condition(of: step), condition >= 0, strengths[condition] != nil {
-          steps.append(step)
+      let core = product.core(of: node)
+      images.forEachStep(from: core) { step in
+        guard case let condition = images.condition(of: step), condition >= 0, strengths[condition] != nil else {
+          return
         }
-      }
-      steps.sort { images.condition(of: $0) < images.condition(of: $1) }
-
-      var rest = steps[...]
-      while let condition = rest.first.map(images.condition) {
-        let own = rest.prefix { images.condition(of: $0) == condition }
-        offers[condition, default: []].append(Offer(node: node, steps: own))
-        rest = rest[own.endIndex...]
+        fairSteps.append(
+          FairStep(
+            node: node, condition: Int32(condition), step: step, isUnconditional: images.isUnconditional(step, in: core)
+          ))
       }
     }
-    return offers.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    workspace.addWork(fairSteps.count)
   }
 
-  private func candidates(of node: Int32, enablingNoneOf steps: some Collection<LearnedStep>) -> Diagram {
-    images.lists(of: candidates[node], enablingNoneOf: steps, in: product.core(of: node))
+  /// Removes the lists in which one of some steps is enabled. The steps must be in the order of their nodes.
+  private func removeLists(
+    from sets: DiagramArray, enabling steps: some Collection<FairStep>, where isChosen: (FairStep) -> Bool
+  )
+    throws(SetHalt)
+  {
+    var index = steps.startIndex
+    while index != steps.endIndex {
+      let node = steps[index].node
+      chosen.removeAll()
+      while index != steps.endIndex && steps[index].node == node {
+        if isChosen(steps[index]) { chosen.append(steps[index].step) }
+        steps.formIndex(after: &index)
+      }
+      guard chosen.count > 0 else { continue }
+      sets[node] = images.lists(of: sets[node], enablingNoneOf: chosen.elements, in: product.core(of: node))
+      try workspace.pause()
+    }
   }
 
   // MARK: Rule 1
@@ -106,6 +151,7 @@ final class FairCycleSearch {
   private func dropUnbalancedEdges(of component: inout SetComponent) {
     var count = -1
     while exchange(&count, with: component.edges.count) != component.edges.count {
+      workspace.addWork(count)
       traffic.measure(component.edges)
       component.edges.removeAll { !traffic.isBalanced($0.step, in: product.core(of: $0.from)) }
     }
@@ -115,57 +161,42 @@ final class FairCycleSearch {
 
   /// If no edge meets a condition, a strongly fair cycle avoids the states that enable it. A weakly fair cycle avoids
   /// those after which it would stay enabled.
-  private func cutStates(of component: SetComponent, _ offers: [(condition: Int, offers: [Offer])]) throws(SetHalt) {
-    var isMet = [Bool](repeating: false, count: strengths.count + 1)
-    for edge in component.edges { isMet[images.condition(of: edge.step) + 1] = true }
-
-    var nodesWithMessage: [UInt16: Int]?
-    for (condition, offers) in offers where !isMet[condition + 1] {
-      var lasting: Set<UInt16>?
-      if strengths[condition] == .weak { lasting = lastingMessages(of: offers, in: component, &nodesWithMessage) }
-      guard lasting?.isEmpty != true else { continue }
-
-      for offer in offers {
-        let core = product.core(of: offer.node)
-        let steps = offer.steps.lazy.filter { [images] step in
-          lasting.map { $0.contains(step.message) && images.isUnconditional(step, in: core) } ?? true
-        }
-        candidates[offer.node] = candidates(of: offer.node, enablingNoneOf: steps)
-        try workspace.pause()
-      }
+  private func cutStates(of component: SetComponent) throws(SetHalt) {
+    var unmet = strengths
+    for edge in component.edges {
+      if case let condition = images.condition(of: edge.step), condition >= 0 { unmet[condition] = nil }
+    }
+    let lasting = lastingReceipts(in: component) { unmet[$0] == .weak }
+    try removeLists(from: candidates, enabling: fairSteps.elements) { step in
+      guard let strength = unmet[Int(step.condition)] else { return false }
+      return strength == .strong || step.isUnconditional && lasting.contains(step.receipt)
     }
   }
 
-  /// The messages that keep a condition enabled forever: no edge consumes them, and every node in which they can be
-  /// received has a step for them. `noMessage` stands for a step that needs none.
-  ///
-  /// - Parameter nodesWithMessage: The number of nodes in which each message can be received, once it is known.
-  private func lastingMessages(
-    of offers: [Offer], in component: SetComponent, _ nodesWithMessage: inout [UInt16: Int]?
-  ) -> Set<UInt16> {
-    var accepting: [UInt16: (count: Int, last: Int32)] = [:]
-    for offer in offers {
-      for step in offer.steps where images.isUnconditional(step, in: product.core(of: offer.node)) {
-        guard !(step.received.map(traffic.isConsumed) ?? false), accepting[step.message]?.last != offer.node else {
-          continue
-        }
-        accepting[step.message] = ((accepting[step.message]?.count ?? 0) + 1, offer.node)
-      }
+  /// The conditions and messages such that the message keeps the condition enabled forever: no edge consumes it, and
+  /// every node in which it can be received has a step for it. `noMessage` stands for a step that needs none.
+  private func lastingReceipts(in component: SetComponent, of isWanted: (_ condition: Int) -> Bool) -> Set<Int> {
+    var accepting: [Int: (count: Int, last: Int32)] = [:]
+    for fair in fairSteps.elements where fair.isUnconditional && isWanted(Int(fair.condition)) {
+      guard !(fair.step.received.map(traffic.isConsumed) ?? false) else { continue }
+      let known = accepting[fair.receipt] ?? (0, -1)
+      if known.last != fair.node { accepting[fair.receipt] = (known.count + 1, fair.node) }
     }
 
-    return Set(
-      accepting.filter { message, accepted in
-        if accepted.count == component.nodes.count { return true }
-        let counts = nodesWithMessage ?? countNodesWithMessage(in: component)
-        nodesWithMessage = counts
-        return accepted.count == counts[message]
-      }.keys)
+    let needsCounts = accepting.values.contains { $0.count < component.nodes.count }
+    let counts = needsCounts ? countNodesWithMessage(in: component) : []
+    let lasting = accepting.filter { receipt, accepted in
+      let message = receipt & 0xFFFF
+      return accepted.count == (message < counts.count ? counts[message] : component.nodes.count)
+    }
+    return Set(lasting.keys)
   }
 
-  private func countNodesWithMessage(in component: SetComponent) -> [UInt16: Int] {
-    var counts: [UInt16: Int] = [:]
+  /// For each message, the number of nodes in which it can be received.
+  private func countNodesWithMessage(in component: SetComponent) -> [Int] {
+    var counts = [Int](repeating: 0, count: diagrams.messages.count)
     for node in component.nodes {
-      workspace.model.steps.forEachLearnedMessage(in: product.core(of: node)) { counts[$0, default: 0] += 1 }
+      workspace.model.steps.forEachLearnedMessage(in: product.core(of: node)) { counts[Int($0)] += 1 }
     }
     return counts
   }
@@ -194,62 +225,66 @@ final class FairCycleSearch {
 
   /// One round of the fixpoint of Emerson and Lei (1986), with successors only: a state on a fair cycle can be reached
   /// from a place where each condition is met, and from each mark. Returns whether any candidate was removed.
-  private func shrink(_ component: SetComponent, _ offers: [(condition: Int, offers: [Offer])]) throws(SetHalt) -> Bool
-  {
+  private func shrink(_ component: SetComponent) throws(SetHalt) -> Bool {
     hasUsedFixpoint = true
-    let edgesOf = Dictionary(grouping: component.edges.indices) { images.condition(of: component.edges[$0].step) }
+    let edgesOf = CompressedRows<Int, Int>(rowCount: strengths.count + 1, count: component.edges.count) {
+      1 + images.condition(of: component.edges[$0].step)
+    } element: {
+      $0
+    }
+    let stepsOf = CompressedRows<Int, FairStep>(rowCount: strengths.count, count: fairSteps.count) {
+      Int(fairSteps[$0].condition)
+    } element: {
+      fairSteps[$0]
+    }
+    let offered = strengths.indices.filter { !stepsOf[$0].isEmpty }
+
     var hasShrunk = false
     for mark in 0..<product.automaton.markCount {
       let marked = component.edges.indices.filter { product.marks(of: component.edges[$0]) >> mark & 1 == 1 }
-      if try keepSuccessors(of: marked, in: component) { hasShrunk = true }
+      if try keepSuccessors(of: marked[...], in: component) { hasShrunk = true }
     }
 
     // The conditions that no edge meets remove the most. Once there is a change, the cheaper rules may apply again.
-    for (condition, offers) in offers where edgesOf[condition] == nil {
-      if try keepStates(meeting: condition, offers, [], in: component) { hasShrunk = true }
+    for condition in offered where edgesOf[1 + condition].isEmpty {
+      if try keepStates(meeting: condition, stepsOf[condition], [], in: component) { hasShrunk = true }
     }
-    for (condition, offers) in offers where !hasShrunk {
-      guard let edges = edgesOf[condition] else { continue }
-      hasShrunk = try keepStates(meeting: condition, offers, edges, in: component)
+    for condition in offered where !hasShrunk && !edgesOf[1 + condition].isEmpty {
+      hasShrunk = try keepStates(meeting: condition, stepsOf[condition], edgesOf[1 + condition], in: component)
     }
 
     // Without marks, a state in which nothing fair is enabled would stay, even if it is not on any cycle.
     if hasShrunk || product.automaton.markCount > 0 { return hasShrunk }
-    return try keepSuccessors(of: Array(component.edges.indices), in: component)
+    return try keepSuccessors(of: ArraySlice(component.edges.indices), in: component)
   }
 
-  private func keepSuccessors(of edges: [Int], in component: SetComponent) throws(SetHalt) -> Bool {
+  private func keepSuccessors(of edges: ArraySlice<Int>, in component: SetComponent) throws(SetHalt) -> Bool {
     for node in component.nodes { kept[node] = .empty }
     try addSuccessors(of: edges, in: component)
     return keep(in: component)
   }
 
-  private func keepStates(meeting condition: Int, _ offers: [Offer], _ edges: [Int], in component: SetComponent)
-    throws(SetHalt) -> Bool
-  {
-    func addDisabledStates() throws(SetHalt) -> Bool {
-      var rest = offers[...]
-      for node in component.nodes {
-        let offer = rest.first?.node == node ? rest.popFirst() : nil
-        kept[node] = diagrams.union(
-          kept[node], offer.map { candidates(of: node, enablingNoneOf: $0.steps) } ?? candidates[node])
-        if offer != nil { try workspace.pause() }
-      }
-      return component.nodes.contains { kept[$0] != candidates[$0] }
-    }
+  private func keepStates(
+    meeting condition: Int, _ steps: ArraySlice<FairStep>, _ edges: ArraySlice<Int>, in component: SetComponent
+  ) throws(SetHalt) -> Bool {
+    workspace.addWork(component.nodes.count)
+    for node in component.nodes { disabled[node] = candidates[node] }
+    try removeLists(from: disabled, enabling: steps) { _ in true }
+    guard component.nodes.contains(where: { disabled[$0] != candidates[$0] }) else { return false }
 
-    for node in component.nodes { kept[node] = .empty }
-    guard try addDisabledStates() else { return false }
     // Under strong fairness, it is not enough that the condition was disabled earlier.
     let isStrong = strengths[condition] == .strong
-    if isStrong { for node in component.nodes { kept[node] = .empty } }
+    for node in component.nodes { kept[node] = isStrong ? .empty : disabled[node] }
     try addSuccessors(of: edges, in: component)
-    if isStrong { _ = try addDisabledStates() }
+    for node in component.nodes where isStrong {
+      kept[node] = diagrams.union(kept[node], disabled[node])
+      try workspace.pause()
+    }
     return keep(in: component)
   }
 
   /// Adds the targets of some edges to `kept`, and then all candidates that can be reached from `kept`.
-  private func addSuccessors(of edges: [Int], in component: SetComponent) throws(SetHalt) {
+  private func addSuccessors(of edges: ArraySlice<Int>, in component: SetComponent) throws(SetHalt) {
     for (position, index) in edges.enumerated() {
       let edge = component.edges[index]
       if kept[edge.to] != candidates[edge.to] { kept[edge.to] = diagrams.union(kept[edge.to], image(under: edge)) }

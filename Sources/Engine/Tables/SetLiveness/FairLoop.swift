@@ -69,7 +69,8 @@ final class FairLoop {
         try workspace.pause()
       }
       outward.append(try search.path(from: outward.last, to: goals))
-      let (node, list) = (outward.last.node, product.list(of: outward.last))
+      let node = outward.last.node
+      let list = product.list(of: outward.last)
       let edge = edges(from: node, meeting: need).first {
         !product.sources(among: list, under: $0, into: states[$0.to]).isEmpty
       }
@@ -98,10 +99,8 @@ final class FairLoop {
     }
     guard case .condition(let condition) = need, strengths[condition] == .weak else { return lists }
 
-    let core = product.core(of: node)
-    var steps: [LearnedStep] = []
-    images.forEachStep(from: core) { if images.condition(of: $0) == condition { steps.append($0) } }
-    return diagrams.union(lists, images.lists(of: states[node], enablingNoneOf: steps, in: core))
+    let disabled = images.lists(of: states[node], in: product.core(of: node)) { images.condition(of: $0) == condition }
+    return diagrams.union(lists, disabled)
   }
 
   private func need(of loop: ProductPath) -> Need? {
@@ -112,7 +111,8 @@ final class FairLoop {
     var positions: [Int: Set<Int>] = [:]
     var met: Set<Int> = []
     for (position, state) in loop.states.enumerated().prefix(max(1, loop.edges.count)) {
-      let (core, list) = (product.core(of: state.node), product.list(of: state))
+      let core = product.core(of: state.node)
+      let list = product.list(of: state)
       let next = loop.states.dropFirst(position + 1).first.map { (product.core(of: $0.node), product.list(of: $0)) }
       images.forEachStep(from: core) { step in
         guard case let condition = images.condition(of: step), condition >= 0, strengths[condition] != nil,

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// A step that the sweep has learned for a core. It applies to every list that has its message and meets its conditions.
 struct LearnedStep: BitwiseCopyable {
   let target: UInt32
@@ -25,16 +27,19 @@ struct LearnedStep: BitwiseCopyable {
 }
 
 /// Applies learned steps to sets of lists. As in every temporal property, a step that changes nothing does not count.
-struct StepImages {
-  unowned(unsafe) let model: SetModel
-  unowned(unsafe) let diagrams: Diagrams
-  unowned(unsafe) let effects: Effects
+final class StepImages {
+  let model: SetModel
+  let diagrams: Diagrams
+  let effects: Effects
+  private let chosen: FlatList<LearnedStep> = FlatList()
 
   init(_ model: SetModel) {
     self.model = model
     diagrams = model.diagrams
     effects = model.effects
   }
+
+  deinit { chosen.deallocate() }
 
   @inline(__always)
   func effect(of step: LearnedStep) -> Effect { effects[step.effect, receiving: step.received] }
@@ -88,8 +93,15 @@ struct StepImages {
     return model.steps.sources(sources, receiving: step.received)
   }
 
-  /// The lists of a set in which none of the steps is enabled.
-  func lists(of set: Diagram, enablingNoneOf steps: some Collection<LearnedStep>, in core: Int) -> Diagram {
+  /// The lists of a set in which none of the chosen steps of its core is enabled.
+  @inline(__always)
+  func lists(of set: Diagram, in core: Int, enablingNo isChosen: (LearnedStep) -> Bool) -> Diagram {
+    chosen.removeAll()
+    forEachStep(from: core) { if isChosen($0) { chosen.append($0) } }
+    return lists(of: set, enablingNoneOf: chosen.elements, in: core)
+  }
+
+  func lists(of set: Diagram, enablingNoneOf steps: UnsafeMutableBufferPointer<LearnedStep>, in core: Int) -> Diagram {
     if set.isEmpty || steps.contains(where: { $0.received == nil && isUnconditional($0, in: core) }) { return .empty }
 
     for step in steps where isUnconditional(step, in: core) { model.filters.list(step.message) }

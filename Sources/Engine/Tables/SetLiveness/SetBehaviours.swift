@@ -56,16 +56,14 @@ package final class SetBehaviours {
   /// The lists in which nothing fair is enabled, and in which the automaton accepts a behaviour that stays forever.
   private func stoppingLists(of node: Int32) throws(SetHalt) -> Diagram {
     guard !product.reached[node].isEmpty else { return .empty }
-    let (core, images) = (product.core(of: node), workspace.images)
-    var fair: [LearnedStep] = []
-    images.forEachStep(from: core) { step in
-      if case let condition = images.condition(of: step), condition >= 0, strengths[condition] != nil {
-        fair.append(step)
-      }
+    let core = product.core(of: node)
+    let idle = workspace.images.lists(of: product.reached[node], in: core) { step in
+      let condition = workspace.images.condition(of: step)
+      return condition >= 0 && strengths[condition] != nil
     }
+    guard !idle.isEmpty else { return idle }
 
     var stopping = Diagram.empty
-    let idle = images.lists(of: product.reached[node], enablingNoneOf: fair, in: core)
     for (lists, letter) in workspace.letters(of: idle, in: core, product.atoms) {
       guard let letter else { throw workspace.giveUp("a temporal property has an evaluation error in some state") }
       let key = [letter, product.state(of: node).word]

@@ -19,7 +19,8 @@ struct SetComponent {
 
   /// The position of a node among sorted nodes, or of the next greater one.
   private static func position(of node: Int32, in nodes: ArraySlice<Int32>) -> Int {
-    var (low, high) = (nodes.startIndex, nodes.endIndex)
+    var low = nodes.startIndex
+    var high = nodes.endIndex
     while low < high {
       let middle = (low + high) / 2
       if nodes[middle] < node { low = middle + 1 } else { high = middle }

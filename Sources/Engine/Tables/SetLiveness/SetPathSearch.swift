@@ -171,7 +171,8 @@ final class SetPathSearch {
         let next = product.image(of: list, under: edge)
         for layer in visited[edge.to] ?? []
         where layer.distance < distance && !diagrams.intersection(next, sets[layer.set]).isEmpty {
-          (best, distance) = (edge, layer.distance)
+          best = edge
+          distance = layer.distance
         }
       }
       guard let best else { return nil }

@@ -98,7 +98,7 @@ package struct SetPossibility {
       let isSure = saved[edge.to] == product.reached[edge.to] && !workspace.mayLeaveConstraint(edge.step)
       if isSure { sure.append(edge.step) } else { unsure.append(edge) }
     }
-    rest = images.lists(of: rest, enablingNoneOf: sure, in: core)
+    rest = sure.withUnsafeMutableBufferPointer { [rest] in images.lists(of: rest, enablingNoneOf: $0, in: core) }
     for edge in unsure where !rest.isEmpty { removeSources(of: edge.step, into: saved[edge.to]) }
     return rest
   }

@@ -129,7 +129,8 @@ final class SetProduct {
   /// Calls the body with all edges from a node. An edge into a core without explored states has the target -1.
   @inline(__always)
   func forEachEdge(from node: Int32, _ body: (ProductEdge) -> Void) {
-    let (core, state) = (core(of: node), state(of: node))
+    let core = core(of: node)
+    let state = state(of: node)
     for index in starts[state]..<starts[state + 1] {
       let transition = transitions[index]
       let lists = lists(of: core, admittedBy: transition)

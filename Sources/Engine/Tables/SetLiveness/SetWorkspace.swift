@@ -60,6 +60,7 @@ final class SetWorkspace {
   private let includesFrontier: Bool
   private let onProgress: (_ visits: Int) -> Void
   private var nextReport: Int = 0
+  private var ownWork: Int = 0
 
   init(_ search: NetworkSetSearch, onProgress: @escaping (_ visits: Int) -> Void) {
     self.search = search
@@ -72,7 +73,7 @@ final class SetWorkspace {
   }
 
   var options: NetworkSetOptions { search.options }
-  var work: Int { model.work + 2 * visitCount }
+  var work: Int { model.work + 2 * visitCount + ownWork }
   var byteCount: Int { roots.reduce(graphBytes) { $0 + $1.byteCount } }
 
   /// Each of these states has a path from an initial state that leads only through these states.
@@ -85,6 +86,9 @@ final class SetWorkspace {
   func forEachRoot(_ body: (inout Diagram) -> Void) {
     for root in roots { for index in root.indices { body(&root.base[index]) } }
   }
+
+  /// Accounts for work on the graph, which takes about one unit for each edge.
+  func addWork(_ units: Int) { ownWork &+= units }
 
   /// Must be called regularly, and before any conclusion is drawn from a diagram.
   func pause() throws(SetHalt) {
@@ -123,7 +127,8 @@ final class SetWorkspace {
 
   /// Divides a set by the value of an atom. The other lists make it false.
   func lists(of set: Diagram, in core: Int, by atom: TemporalAtoms.Atom) -> (holding: Diagram, failing: Diagram) {
-    var (holding, failing) = (Diagram.empty, Diagram.empty)
+    var holding = Diagram.empty
+    var failing = Diagram.empty
     model.partition(set, by: model.parts.atoms.lowerBound + atom.predicate, in: core) { lists, status in
       if status == .holds { holding = diagrams.union(holding, lists) }
       if status == .isError { failing = diagrams.union(failing, lists) }

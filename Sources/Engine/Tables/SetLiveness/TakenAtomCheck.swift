@@ -35,7 +35,8 @@ struct TakenAtomCheck {
     images.forEachStep(from: core) { stepsByTarget[visibleState(of: Int($0.target)), default: []].append($0) }
 
     var doubtful: UInt32 = 0
-    let (own, states) = (visibleState(of: core), workspace.states(of: core))
+    let own = visibleState(of: core)
+    let states = workspace.states(of: core)
     for (target, steps) in stepsByTarget {
       for step in steps where takenAtoms(of: step) != 0 {
         // A fault that changes only its counter is a step, but does not take any action.

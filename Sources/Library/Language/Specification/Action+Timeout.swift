@@ -45,7 +45,8 @@ extension Action {
   ) -> Action {
     let arguments = InstanceArguments(table.identity)
     return timeout(on: network, types: [a, b]) { state, k in
-      let (first, second): (A, B) = (arguments[0, of: k, in: state], arguments[1, of: k, in: state])
+      let first: A = arguments[0, of: k, in: state]
+      let second: B = arguments[1, of: k, in: state]
       return { isAwaited(state.pointee, first, second, $0) }
     }
   }
