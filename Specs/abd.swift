@@ -185,6 +185,7 @@ struct ABD<let processors: Int>: Specification {
     Model("two writers", ABD<3>(writers: 2, maxCrashes: 0))
       .expects(.holds, distinctStates: 89_883, generatedStates: 473_433, depth: 34)
     Model("two writers, one crash", ABD<3>(writers: 2)).nightly()
+    Model("five processors, two crashes", ABD<5>(maxCrashes: 2)).nightly()
     Model("two processors", ABD<2>(writers: 2, readers: 2))
       .expects(.holds, distinctStates: 950, generatedStates: 1_933, depth: 24)
 

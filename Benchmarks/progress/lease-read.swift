@@ -106,7 +106,7 @@ struct LeaseRead: Specification {
 
   static var models: Models {
     Model("bug", LeaseRead(checksOnRead: false)).faults([.partition: 1]).expects(.violates("no stale read"))
-    Model("fixed", LeaseRead()).faults([.partition: 1, .drift: 1])
+    Model("fixed", LeaseRead()).faults([.partition: 1, .drift: 1]).mayStopAnywhere()
     Model("large", LeaseRead(nodes: 5, timeout: 6, maxDelay: 2)).faults([.partition: 2, .drift: 1, .loss: .max]).nightly()
   }
 }

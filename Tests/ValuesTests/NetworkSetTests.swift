@@ -287,18 +287,23 @@ import Testing
     struct Note: NetworkMessage {}
     struct State { var network = Network<2, Note>(.unordered) }
 
+    var receives = false
+
+    private func resend(_ s: inout State) {
+      s.network.removeAll()
+      s.network.send(Note())
+    }
+
     var initial: Initial<State> { State() }
     var actions: Actions<State> {
-      Action("Resend") { s in
-        s.network.removeAll()
-        s.network.send(Note())
-      }
+      Action("Resend", when: { s in !receives || s.network.isEmpty }, then: resend)
+      if receives { Action("Receive", receiving: \.network) { s, _ in resend(&s) } }
     }
     static var models: Models { [] }
   }
 
-  @Test func sendingARemovedMessageAgainIsADeadlock() throws {
-    let result = check(try Resending().lowered()) { _ in }
+  @Test(arguments: [false, true]) func sendingARemovedMessageAgainIsADeadlock(receives: Bool) throws {
+    let result = check(try Resending(receives: receives).lowered()) { _ in }
     #expect(result.facts.networkSets?.isUsed == true)
     #expect(result.violated.map(\.kind) == [.deadlock])
   }

@@ -4,6 +4,7 @@ import Testing
 
 @testable import DistCheckKernel
 @testable import DistCheckSearch
+@testable import DistCheckTables
 
 /// Temporal and `possible` properties must have the same verdicts with network sets as without them.
 @Suite(.timed) struct SetLivenessTests {
@@ -87,7 +88,7 @@ import Testing
 
     let summary =
       "\(compared) compared, \(byFixpoint) by the fixpoint, \(withCycle) with a cycle, \(verdicts.count) verdicts"
-    print(summary)
+    if Scale.isNightly { print(summary) }
     #expect(
       Scale.isSmall || 7 * compared >= 5 * seeds.count && 5 * min(byFixpoint, withCycle) >= compared, "\(summary)")
     #expect(Scale.isSmall || verdicts.count == 7 * 3, "\(summary)")
@@ -109,6 +110,25 @@ import Testing
       if !sets.isComplete { earlyEnds += 1 }
     }
     #expect(Scale.isSmall || earlyEnds >= 10)
+  }
+
+  @Test(arguments: [NetworkSetSearch.Status.stopped, .outOfMemory])
+  func aCheckThatIsCutShortHasNoVerdict(status: NetworkSetSearch.Status) throws {
+    var system = try randomSystem(seed: 1)
+    system.codeFacts = nil
+    let control = UnsafeMutablePointer<SearchControl>.filled(with: SearchControl())
+    defer { control.deallocate() }
+    let conditions = FairnessConditions(system)
+    let search = try NetworkSetSearch(
+      system, NetworkSetOptions(), SearchExtent(), control, maxBytes: 1 << 28, reachedGoals: [], needsPaths: false,
+      fairness: conditions.condition(of:_:in:))
+    while search.status == .running { search.advance() }
+    try #require(search.isComplete)
+
+    if status == .stopped { control.pointee.request(.timeout) } else { search.maxBytes = 1 }
+    let round = SetLivenessRound(system, Liveness(Checker(system).setup), conditions, NetworkSetOptions())
+    #expect(throws: SetHalt.aborted(status)) { try round.run(on: search, maxWork: .max) { _ in } }
+    #expect(round.outcomes.isEmpty && round.possibilities.isEmpty)
   }
 }
 

@@ -60,6 +60,17 @@ extension Checker {
     return result
   }
 
+  /// Names the likely cause of a full network, if no fault budget limits the early timeouts.
+  func remarkOnEarlyTimeouts(in result: CheckResult) -> (location: SourceLocation, text: String)? {
+    guard result.fault?.fault.isForLackOfRoom == true, system.faultLimits?.allowsAnyNumber(of: .delay) ?? true,
+      let action = system.actions.first(where: \.hasWrittenFaultCondition)
+    else { return nil }
+    let text =
+      "the timeout \(action.name) can fire early any number of times; to limit that, give the model a fault budget, "
+      + "such as .faults([.loss: .max, .delay: 1])"
+    return (action.location, text)
+  }
+
   /// Checks an invariant that reads the bytes of networks, so no shortcut or reduction may hide messages from it.
   private func searchAllStates(of result: CheckResult, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> CheckResult {
     var plain = system.withoutHiddenInputTest

@@ -103,6 +103,7 @@ package struct Checker {
       let name = result.properties[index].name
       result.properties[index].trace?.addReasons(against: [name], of: system)
     }
+    if let remark = remarkOnEarlyTimeouts(in: result) { result.remarks.append(remark) }
     result.faults = system.faultLimits.map { limits in
       FaultFindings(
         budget: limits.budget,

@@ -55,13 +55,15 @@ import Testing
     outcome.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
   }
 
-  @Test func onlyJSONOfASmallSearchHasTheDepth() async throws {
+  @Test func onlyJSONOfACheapSearchHasTheDepth() async throws {
     let small = try #require(JSON(parsing: try await run("--safety --network-sets always --json").output))
     #expect(small["distinctStates"] == .integer(1 + 8 + 64) && small["depth"] == .integer(1 + 2 + 6))
     #expect(small["networkSets"]["exactDepth"] == .boolean(true) && small["networkSets"]["cores"] == .integer(3))
 
-    let large = try #require(JSON(parsing: try await run("--safety --network-sets always --json -D clients=20").output))
-    #expect(large["distinctStates"] == .integer(1 + 1 << 20 + 1 << 40))
+    // Every tick repeats all levels of the last round.
+    let costly = try await run("--safety --network-sets always --json -D clients=20 -D maxTicks=999")
+    let large = try #require(JSON(parsing: costly.output))
+    #expect(large["distinctStates"] == .integer(1 + 1 << 20 + 1_000 << 40))
     #expect(large["networkSets"]["exactDepth"] == .boolean(false) && large["actions"].array[0]["newStates"] == .null)
 
     let text = try await run("--safety --network-sets always -D clients=35")
@@ -88,11 +90,9 @@ import Testing
     }
   }
 
-  @Test func aStoppedSearchSaysThatSafetyWouldFinish() async throws {
-    let outcome = try await run("-D clients=12 --memory 16M")
-    #expect(outcome.code == 20)
-    #expect(
-      words(outcome).contains("with --safety, the search can use network sets, and would finish"), "\(outcome.output)")
-    #expect(words(outcome).contains("for 16,781,313 states"))
+  @Test func progressIsCheckedWithDefaultOptions() async throws {
+    let outcome = try await run("-D clients=12 --memory 64M")
+    #expect(outcome.code == 0 && words(outcome).contains("16,781,313 distinct"), "\(outcome.output)")
+    #expect(words(outcome).contains(#""done" needs weak fairness of Send"#))
   }
 }

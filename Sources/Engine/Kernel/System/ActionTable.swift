@@ -151,7 +151,10 @@ extension ActionTable {
 
   /// The kind of fault that an instance injects; nil for a step of the protocol.
   package func fault(of ordinal: Int, in state: UnsafeRawPointer) -> FaultKind? {
-    fault.flatMap { isFaulty?(state, ordinal) ?? true ? $0 : nil }
+    guard let isFaulty else { return fault }
+    // A search reports an evaluation error in a timeout's condition where the condition matters. Traces only describe it.
+    let isFault = hasWrittenFaultCondition ? unlessFailing { isFaulty(state, ordinal) } : isFaulty(state, ordinal)
+    return isFault == true ? fault : nil
   }
 }
 

@@ -122,7 +122,7 @@ struct LivenessCheck<Store: NumberedStore> {
 
   private func quotientSearch() throws(LivenessOutcome.Obstacle) -> QuotientSearch<Store> {
     guard let search = try? QuotientSearch(property, expansion, shouldStop: shouldStop) else { throw .memory }
-    guard search.product.explore(from: initial, shouldStop: shouldStop) else { throw .stopped }
+    try search.explore(from: initial)
     return search
   }
 

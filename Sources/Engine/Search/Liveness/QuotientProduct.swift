@@ -17,8 +17,10 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   private var targets: [Int32] = []
   /// For each node, the acceptance marks of its edges.
   private(set) var marks: [UInt64] = []
-  /// The nodes in which stopping would violate the property, each with the assumptions that forbid stopping there.
+  /// One of the `unfinished` nodes for each set of assumptions that forbids stopping in some of them.
   private(set) var stops: [(node: Int, assumptions: Set<Int>)] = []
+  /// All nodes in which stopping would violate the property.
+  private(set) var unfinished: [Int32] = []
   /// Whether a step led to a state that is not stored.
   private(set) var isCut = false
 
@@ -100,6 +102,7 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
           marks[node] |= transition.marks
         }
       }
+      if mayStop { unfinished.append(Int32(node)) }
       if mayStop && knownStops.insert(against).inserted { stops.append((node, against)) }
     }
     return true

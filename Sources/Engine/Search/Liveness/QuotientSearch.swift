@@ -42,6 +42,22 @@ final class QuotientSearch<Store: NumberedStore> {
     self.shouldStop = shouldStop
   }
 
+  /// Builds the product. A condition such as `.fair` decides where a behaviour may stop, so it has to be symmetric there.
+  func explore(from initial: [Int]) throws(LivenessOutcome.Obstacle) {
+    guard product.explore(from: initial, shouldStop: shouldStop) else { throw .stopped }
+    guard product.expansion.system.actions.contains(where: { $0.writtenConditions != nil }) else { return }
+
+    for (count, node) in product.unfinished.enumerated() {
+      if count & 63 == 0 && shouldStop(product.byteCount) { throw .stopped }
+      guard isTested(count) else { continue }
+      let state = product.expansion.packing.unpack(product.expansion.loadPacked(product.orbit(of: Int(node))))
+      guard images?.isEquivariant(in: state, steps.scan) == true else { throw .symmetry }
+    }
+  }
+
+  /// If no code can tell identities apart, a sample is enough to guard against a mistake in that analysis.
+  private func isTested(_ count: Int) -> Bool { hasSuspectCode || count <= 2_000 || count & 63 == 0 }
+
   /// Returns a violation under the given fairness, or nil if there is none. The product must have been explored.
   ///
   /// - Parameter strengths: The strength of each assumption, or nil to ignore that assumption.
@@ -98,10 +114,8 @@ final class QuotientSearch<Store: NumberedStore> {
 
     while let point = open.popLast() {
       if shouldStop(product.byteCount + 256 * frames.count) { throw .stopped }
-      // If no code can tell identities apart, a sample is enough to guard against a mistake in that analysis.
       liftedCount += 1
-      let isTested = hasSuspectCode || liftedCount <= 2_000 || liftedCount & 63 == 0
-      guard !isTested || images.isEquivariant(in: point.state, steps.scan) else { throw .symmetry }
+      guard !isTested(liftedCount) || images.isEquivariant(in: point.state, steps.scan) else { throw .symmetry }
 
       let (edges, enabled) = steps.expand(point) { members[$0] == componentCount }
       always = always?.intersection(enabled) ?? enabled
@@ -157,6 +171,8 @@ extension TransitionSystem {
   /// Whether the search uses symmetry while fairness depends on which instance of an action is taken.
   var hasFairnessWithinOrbits: Bool {
     isSymmetric
-      && actions.contains { $0.fairness.strength != nil && ($0.fairness.scope != .action || $0.isFair != nil) }
+      && actions.contains {
+        $0.fairness.strength != nil && ($0.fairness.scope != .action || $0.writtenConditions != nil)
+      }
   }
 }

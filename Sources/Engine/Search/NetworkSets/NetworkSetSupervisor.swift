@@ -27,13 +27,11 @@ final class NetworkSetSupervisor {
   private static var trialShares: ClosedRange<Double> { 1 / 64...1 / 12 }
   /// The sets keep their turn while they need less than this share of the explicit search's work for their states.
   private static var payingShare: Double { 1 / 2 }
-  /// With temporal properties, the explicit search gets another level once it has done less than this share of the work.
-  private static var explicitShare: Double { 1 / 64 }
+  /// With temporal properties, the explicit search gets another level if that keeps it within this share of the work.
+  private static var explicitShare: Double { 1 / 48 }
   /// The sets look for a lasso whenever their work has grown by this factor, and spend this part of it on that.
   private static var lassoSearchFactor: Int { 4 }
   private static var lassoSearchPart: Int { 12 }
-  /// The time of running one action in a state, without a cache.
-  private static var workPerAction: Double { 8 }
 
   /// Nil before the first turn, and after the sets have been given up.
   private(set) var search: NetworkSetSearch?
@@ -116,8 +114,11 @@ final class NetworkSetSupervisor {
   }
 
   private func isTurnOfExplicitSearch(_ explicit: ExplicitSearch, after work: Int) -> Bool {
-    nextLassoSearch != .max && options.use != .always && explicit.byteCount < setup.bounds.memory / 16
-      && self.work(of: explicit) < Self.explicitShare * Double(work)
+    guard nextLassoSearch != .max, options.use != .always, explicit.byteCount < setup.bounds.memory / 16 else {
+      return false
+    }
+    let growth = Double(explicit.counters.storedStates) / Double(max(1, explicit.counters.exploredStates))
+    return growth * self.work(of: explicit) < Self.explicitShare * Double(work)
   }
 
   private func begin(_ explicit: ExplicitSearch) -> NetworkSetSearch? {
@@ -137,17 +138,23 @@ final class NetworkSetSupervisor {
       * Double(explicit.counters.generatedStates)
   }
 
+  /// The same, together with the liveness check of those states, which takes all their steps again.
+  private func wholeWork(of explicit: ExplicitSearch) -> Double {
+    guard checksProgress else { return work(of: explicit) }
+    // The check cannot use the step cache, and the transition cache often does not pay for a model with a network.
+    let costs: (action: Double, step: Double) = suitsStepCache ? (8, 2) : (4, 1)
+    return work(of: explicit) + costs.action * Double(setup.system.actions.count * explicit.counters.exploredStates)
+      + costs.step * Double(explicit.counters.generatedStates)
+  }
+
   /// What the explicit search would need for the states of the sets.
   private func savedWork(by search: NetworkSetSearch, after explicit: ExplicitSearch) -> Double {
     let states = Double(search.stateCount) + Double(search.knownStateCount ?? 0) / 4
-    let workPerState = work(of: explicit) / Double(max(1, explicit.counters.exploredStates))
-    guard checksProgress else { return states * workPerState }
-    // A liveness check takes all steps again. It can use the transition cache, but not the step cache.
-    return states * (2 * workPerState + (suitsStepCache ? Self.workPerAction * Double(setup.system.actions.count) : 0))
+    return states * wholeWork(of: explicit) / Double(max(1, explicit.counters.exploredStates))
   }
 
   private func pays(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
-    let explicitWork = work(of: explicit)
+    let explicitWork = wholeWork(of: explicit)
     let savedWork = savedWork(by: search, after: explicit)
     let work = Double(search.work.current)
     let trial = min(max(Self.trialShares.lowerBound, savedWork / max(1, work) / 8), Self.trialShares.upperBound)

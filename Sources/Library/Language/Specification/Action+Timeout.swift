@@ -5,8 +5,8 @@ extension Action {
   /// Marks the action as a timeout, which normally fires only when no answer can come any more.
   ///
   /// ```swift
-  /// Action("Retry", fairness: .weak) { s in s.isWaiting } then: { s in s.network.send(.request) }
-  ///   .timeout(on: \.network) { s, m in m == .request || m == .reply }
+  /// Action("Retry", fairness: .weak) { s in s.isWaiting } then: { s in s.network.send(s.request) }
+  ///   .timeout(on: \.network) { s, m in m.number == s.request.number }
   /// ```
   /// While an awaited message is in flight, the action can still fire, but that is a fault of the kind `.delay`. The
   /// fault budget limits these early timeouts, and the action's fairness never forces one.
@@ -18,7 +18,7 @@ extension Action {
     on network: KeyPath<State, Network<capacity, Message>>,
     awaiting isAwaited: @escaping (borrowing State, Message) -> Bool = { _, _ in true }
   ) -> Action {
-    timeout(on: network, types: []) { state, _ in { isAwaited(state.pointee, $0) } }
+    timeout(on: network, types: []) { state, _, network in network.contains { isAwaited(state.pointee, $0) } }
   }
 
   /// Marks the action as a timeout whose awaited messages depend on its first parameter:
@@ -32,9 +32,9 @@ extension Action {
     awaiting isAwaited: @escaping (borrowing State, A, Message) -> Bool
   ) -> Action {
     let arguments = InstanceArguments(table.identity)
-    return timeout(on: network, types: [a]) { state, k in
+    return timeout(on: network, types: [a]) { state, k, network in
       let first: A = arguments[0, of: k, in: state]
-      return { isAwaited(state.pointee, first, $0) }
+      return network.contains { isAwaited(state.pointee, first, $0) }
     }
   }
 
@@ -44,16 +44,16 @@ extension Action {
     awaiting isAwaited: @escaping (borrowing State, A, B, Message) -> Bool
   ) -> Action {
     let arguments = InstanceArguments(table.identity)
-    return timeout(on: network, types: [a, b]) { state, k in
+    return timeout(on: network, types: [a, b]) { state, k, network in
       let first: A = arguments[0, of: k, in: state]
       let second: B = arguments[1, of: k, in: state]
-      return { isAwaited(state.pointee, first, second, $0) }
+      return network.contains { isAwaited(state.pointee, first, second, $0) }
     }
   }
 
   private func timeout<let capacity: Int, Message: NetworkMessage>(
     on path: KeyPath<State, Network<capacity, Message>>, types: [Any.Type],
-    _ awaited: @escaping (UnsafePointer<State>, _ instance: Int) -> (Message) -> Bool
+    _ isEarly: @escaping (UnsafePointer<State>, _ instance: Int, borrowing Network<capacity, Message>) -> Bool
   ) -> Action {
     with { table in
       table.requireParameters(types, for: "timeout(on:for:)")
@@ -68,10 +68,10 @@ extension Action {
       table.hasWrittenFaultCondition = true
       table.isFairOnlyWithoutFault = true
       // An action can be marked once for each network on which it waits.
-      table.isFaulty = { [isEarly = table.isFaulty] state, k in
+      table.isFaulty = { [isEarlyElsewhere = table.isFaulty] state, k in
         let network = (state + offset).assumingMemoryBound(to: Network<capacity, Message>.self)
-        return isEarly?(state, k) ?? false
-          || network.pointee.contains(where: awaited(state.assumingMemoryBound(to: State.self), k))
+        return isEarlyElsewhere?(state, k) ?? false
+          || isEarly(state.assumingMemoryBound(to: State.self), k, network.pointee)
       }
     }
   }

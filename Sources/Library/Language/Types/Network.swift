@@ -106,9 +106,10 @@ public struct Network<let capacity: Int, Message: NetworkMessage> {
     otherMessagesOf network: UnsafePointer<Self>, _ call: ce_filter_call, by predicate: (Message) -> Bool
   ) -> Int {
     let transport = network.pointee.markedTransport.raw
+    let holdsHandles = Message.holdsHandles
     var isMatch = false
     while let image = UnsafeRawPointer(bitPattern: ce_filter_network(CE_FILTER_NEXT, transport, isMatch ? 1 : 0)) {
-      isMatch = predicate(Message.holdsHandles ? Images.loadPooled(image) : loadImage(image))
+      isMatch = predicate(holdsHandles ? Images.loadPooled(image) : loadImage(image))
     }
     let answer = ce_filter_network(call, transport, network.pointee.elements.count)
     // In a whole network, the predicate may meet one of the shown messages before the first match, and fail on it.
