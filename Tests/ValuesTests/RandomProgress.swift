@@ -87,7 +87,7 @@ struct RandomProgress: Specification {
     if draw(7, rule, node, below: 12) == 0 { s[network].removeAll { $0.to == node } }
     for index in 0..<count {
       let sent = note(draw(8 + index, rule, node, below: 4))
-      if sent != received || !transport(0).isFIFO { s[network].send(sent) }
+      if sent != received || !transport(network).isFIFO { s[network].send(sent) }
     }
   }
 

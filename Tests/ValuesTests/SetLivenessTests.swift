@@ -8,7 +8,7 @@ import Testing
 
 /// Temporal and `possible` properties must have the same verdicts with network sets as without them.
 @Suite(.timed) struct SetLivenessTests {
-  /// What has to agree. The two searches may choose different lassos.
+  /// What has to agree. The two searches may choose different traces for a temporal property.
   private struct Outcome: Equatable {
     let verdict: CheckResult.Verdict
     let counts: [Int]
@@ -19,7 +19,7 @@ import Testing
       counts = [result.distinctStates, result.generatedStates, result.statesOutsideConstraint]
       properties = result.properties.map { property in
         let temporal = property.temporal.map { "\($0.isVacuous) \($0.needs ?? ["?"]) \($0.obstacle ?? "")" }
-        let length = property.trace.map { $0.loop == nil ? "\($0.steps.count) steps" : "a lasso" }
+        let length = property.trace.map { property.kind == .temporal ? "a trace" : "\($0.steps.count) steps" }
         return "\(property.name): \(property.verdict), \(temporal ?? "") \(length ?? "")"
       }
     }
@@ -110,6 +110,31 @@ import Testing
       if !sets.isComplete { earlyEnds += 1 }
     }
     #expect(Scale.isSmall || earlyEnds >= 10)
+  }
+
+  private struct Resending: Specification {
+    struct Request: NetworkMessage {}
+    struct State {
+      var isServed = false
+      var network = Network<1, Request>(.unordered.losing)
+    }
+
+    var delivery = Fairness.weak
+
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Send", fairness: .weak, when: { s in s.network.isEmpty }, then: { s in s.network.send(Request()) })
+      Action("Serve", receiving: \.network, fairness: delivery) { s, _ in s.isServed = true }
+      Action("Lose", losing: \.network)
+    }
+    var properties: Properties<State> { Eventually("served") { s in s.isServed } }
+    static var models: Models { [] }
+  }
+
+  /// Each loss disables the delivery for a moment, which excuses weak fairness, but not strong fairness.
+  @Test(arguments: [Fairness.weak, .strong]) func aRequestCanBeLostForeverUnderWeakFairness(delivery: Fairness) throws {
+    let result = check(try Resending(delivery: delivery).lowered()) { _ in }
+    #expect(result.facts.networkSets?.isUsed == true && result.verdict == (delivery == .weak ? .violated : .holds))
   }
 
   @Test(arguments: [NetworkSetSearch.Status.stopped, .outOfMemory])

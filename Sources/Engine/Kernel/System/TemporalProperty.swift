@@ -25,8 +25,8 @@ package struct TemporalProperty {
   /// Formulas without temporal operators that act as premises of the property. If none of them is ever true, the
   /// property holds vacuously.
   @usableFromInline package var triggers: [LTL]
-  /// For each `enabled` or `taken` atom, the indices of the actions that it runs.
-  package var actionsOfAtoms: [Int: [Int]] = [:]
+  /// Each `enabled` or `taken` atom, with the indices of the actions that it runs.
+  package var actionsOfAtoms: [(atom: Int, actions: [Int])] = []
 
   @usableFromInline
   package init(formula: LTL, atoms: [Atom], triggers: [LTL] = []) {

@@ -36,7 +36,8 @@ final class TemporalAtoms {
       case .possible(let holds): add(.state(holds), to: index, running: [], of: system)
       case .temporal(let temporal) where includingTemporal:
         for (number, atom) in temporal.atoms.enumerated() {
-          add(atom, to: index, running: temporal.actionsOfAtoms[number] ?? [], of: system)
+          let actions = temporal.actionsOfAtoms.first { $0.atom == number }?.actions
+          add(atom, to: index, running: actions ?? [], of: system)
         }
       default: break
       }

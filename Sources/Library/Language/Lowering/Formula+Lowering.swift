@@ -6,7 +6,7 @@ extension Formula {
   ) throws(SpecificationError) -> TemporalProperty {
     func refused(_ reason: String) -> SpecificationError { .formula(property, location, reason: reason) }
     var predicates: [TemporalProperty.Atom] = []
-    var actionsOfAtoms: [Int: [Int]] = [:]
+    var actionsOfAtoms: [(atom: Int, actions: [Int])] = []
     for atom in atoms {
       switch atom.content {
       case .predicate(let predicate): predicates.append(predicate)
@@ -36,9 +36,10 @@ extension Formula {
         let each = (named + crashes).map {
           relation == .enabled ? $0.enabledAtom(ordinals) : $0.takenAtom(ordinals, in: layout)
         }
-        actionsOfAtoms[predicates.count] = actions.indices.filter { index in
+        let indices = actions.indices.filter { index in
           (named + crashes).contains { $0.name == actions[index].name }
         }
+        actionsOfAtoms.append((atom: predicates.count, actions: indices))
         predicates.append(each.dropFirst().reduce(each[0]) { $0.or($1) })
       }
     }
