@@ -132,9 +132,9 @@ import Testing
   }
 
   /// Each loss disables the delivery for a moment, which excuses weak fairness, but not strong fairness.
-  @Test(arguments: [Fairness.weak, .strong]) func aRequestCanBeLostForeverUnderWeakFairness(delivery: Fairness) throws {
-    let result = check(try Resending(delivery: delivery).lowered()) { _ in }
-    #expect(result.facts.networkSets?.isUsed == true && result.verdict == (delivery == .weak ? .violated : .holds))
+  @Test(arguments: [false, true]) func aRequestCanBeLostForeverUnderWeakFairness(isStrong: Bool) throws {
+    let result = check(try Resending(delivery: isStrong ? .strong : .weak).lowered()) { _ in }
+    #expect(result.facts.networkSets?.isUsed == true && result.verdict == (isStrong ? .holds : .violated))
   }
 
   @Test(arguments: [NetworkSetSearch.Status.stopped, .outOfMemory])
