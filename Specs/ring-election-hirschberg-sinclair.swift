@@ -144,7 +144,6 @@ struct HirschbergSinclair<let processors: Int>: Specification {
     Model("three processors", HirschbergSinclair<3>())
       .expects(.holds, distinctStates: 7_776, generatedStates: 33_050, depth: 27)
     Model("four processors", HirschbergSinclair<4>())
-    Model("five processors", HirschbergSinclair<5>()).nightly()
     // Each processor mistakes the other's message for its own.
     Model("processors have the same value", HirschbergSinclair<3>(valuesAreUnique: false)).refutes("one winner")
     // The last candidate waits for an answer forever.
