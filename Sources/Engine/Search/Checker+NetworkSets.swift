@@ -45,7 +45,7 @@ extension Checker {
         guard search.status == .finished && search.isComplete else { return search.status }
         do throws(SetHalt) {
           let round = SetLivenessRound(searched, liveness, conditions, options)
-          try round.run(on: search, maxWork: .max) { _ in _ = limit.isReached }
+          try round.run(on: search, maxWork: .max) { _ in }
           return .finished
         } catch {
           return if case .aborted(let status) = error { status } else { .stopped }

@@ -231,7 +231,9 @@ package struct Checker {
 
   private func result(of search: BreadthFirstSearch<some StateStore>) -> CheckResult {
     if let sets = search.finishedSets, let supervisor = search.networkSetSupervisor {
-      return search.result(of: sets, supervisor, wantedWitnesses: wantedWitnesses)
+      let result = search.result(of: sets, supervisor, wantedWitnesses: wantedWitnesses)
+      if result.stopReason == nil, let removal = search.checkpointRemoval(after: result) { onRemovable?(removal) }
+      return result
     }
 
     // Under symmetry, a step between orbit representatives does not show which process acts. Minimisation is then left

@@ -11,6 +11,8 @@ public protocol FlatSequence<Element>: Sequence {
   func _iterator(isQuiet: Bool) -> Iterator
   /// Gives this sequence's lack of an order to a new array, which a quiet iterator has filled.
   func _passingOnOrder<Result>(to derived: FlatArray<Result>) -> FlatArray<Result>
+  /// Nil unless this is an `ObservedSet`, which should be asked only about the elements that matter.
+  func _filteringLazily(_ isIncluded: (Element) throws -> Bool) -> Self?
 }
 
 extension FlatSequence {
@@ -21,6 +23,9 @@ extension FlatSequence {
   public func _passingOnOrder<Result>(to derived: FlatArray<Result>) -> FlatArray<Result> { derived }
 
   @inlinable @inline(__always)
+  public func _filteringLazily(_ isIncluded: (Element) throws -> Bool) -> Self? { nil }
+
+  @inlinable @inline(__always)
   func collected<Result>(_ transform: (Element) throws -> Result?) rethrows -> FlatArray<Result> {
     let hasNoOrder = _hasNoOrder
     let results = try FlatArray(expecting: underestimatedCount, from: _iterator(isQuiet: hasNoOrder), transform)
@@ -29,7 +34,7 @@ extension FlatSequence {
 
   @inlinable @inline(__always)
   func kept(where isIncluded: (Element) throws -> Bool) rethrows -> FlatArray<Element> {
-    try collected { try isIncluded($0) ? .some($0) : nil }
+    try (_filteringLazily(isIncluded) ?? self).collected { try isIncluded($0) ? .some($0) : nil }
   }
 
   @inlinable @inline(__always)
@@ -44,7 +49,7 @@ extension FlatSequence {
 
   @inlinable @inline(__always)
   public func compactMap<Result>(_ transform: (Element) throws -> Result?) rethrows -> FlatArray<Result> {
-    try collected(transform)
+    try (_filteringLazily { try transform($0) != nil } ?? self).collected(transform)
   }
 
   @inlinable

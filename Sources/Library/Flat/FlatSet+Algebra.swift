@@ -22,7 +22,10 @@ extension FlatSet {
 
   @inlinable @inline(__always)
   public mutating func subtract(_ other: some Sequence<Element>) {
-    if let other = Self.cast(other), isMask || !list.isLarge || count < 4 &* other.count {
+    if let observed, let removed = Self.cast(other)?.observed, let rest = observed.subtracting(removed) {
+      return self = Self(observed: rest)
+    }
+    if observed == nil, let other = Self.cast(other), isMask || !list.isLarge || count < 4 &* other.count {
       Orders.current.pointee.removals &+= 1
       return self =
         isMask && other.isMask ? Self(mask: handle.mask & ~other.handle.mask) : selecting(other, isIn: false)
@@ -68,8 +71,12 @@ extension FlatSet {
   public func intersection(_ other: some Sequence<Element>) -> Self {
     guard let other = Self.cast(other) else { return elements(in: other) }
     if isMask && other.isMask { return Self(mask: handle.mask & other.handle.mask) }
-    return count <= other.count ? selecting(other, isIn: true) : other.selecting(self, isIn: true)
+    return isBetterToFilter(than: other) ? selecting(other, isIn: true) : other.selecting(self, isIn: true)
   }
+
+  /// Filtering an observed set asks nothing. Otherwise, the smaller set takes less time.
+  @inlinable @inline(__always)
+  func isBetterToFilter(than other: Self) -> Bool { observed != nil || other.observed == nil && count <= other.count }
 
   @inlinable
   func selecting(_ other: Self, isIn: Bool) -> Self { filter(isQuiet: true) { other.contains($0) == isIn } }
@@ -89,18 +96,20 @@ extension FlatSet {
   public func isSubset(of other: some Sequence<Element>) -> Bool {
     guard let other = Self.cast(other) else { return elements(in: other).count == count }
     if isMask && other.isMask { return handle.mask & ~other.handle.mask == 0 }
-    return count <= other.count && areAll(in: other, isIn: true)
+    return (observed != nil || other.observed != nil || count <= other.count) && areAll(in: other, isIn: true)
   }
 
   @inlinable @inline(__always)
   public func isDisjoint(with other: some Sequence<Element>) -> Bool {
     guard let other = Self.cast(other) else { return DistCheckFlat.allStored(of: other) { !contains($0) } }
     if isMask && other.isMask { return handle.mask & other.handle.mask == 0 }
-    return count <= other.count ? areAll(in: other, isIn: false) : other.areAll(in: self, isIn: false)
+    return isBetterToFilter(than: other) ? areAll(in: other, isIn: false) : other.areAll(in: self, isIn: false)
   }
 
   @inlinable
-  func areAll(in other: Self, isIn: Bool) -> Bool { allStored { other.contains($0) == isIn } }
+  func areAll(in other: Self, isIn: Bool) -> Bool {
+    _filteringLazily { other.contains($0) != isIn }?.isEmpty ?? allStored { other.contains($0) == isIn }
+  }
 
   @inlinable
   public func isSuperset(of other: some Sequence<Element>) -> Bool {

@@ -3,6 +3,9 @@ import DistCheckKernel
 import DistCheckLanguage
 
 /// A look-alike of `Set`. It is a mask while all its elements are small, and otherwise a list without repetitions.
+///
+/// During a search with network sets, it can also be an `ObservedSet`. An operation that knows nothing of that gets its
+/// `list`, which is always right, but asks about every element.
 @frozen
 public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopyable {
   @usableFromInline var stored: TableHandle
@@ -14,6 +17,9 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
 
   @inlinable @inline(__always)
   init(distinct elements: FlatArray<Element>) { stored = Stored(elements.handle) }
+
+  @inlinable @inline(__always)
+  init(observed: ObservedSet) { stored = Stored(Handle(bits: observed.handle)) }
 
   @inlinable @inline(__always)
   public init() { stored = Stored(Small<Element>.isPossible ? Handle(mask: 0) : FlatArray<Element>().handle) }
@@ -45,14 +51,23 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   @inlinable @inline(__always)
   var isMask: Bool { Small<Element>.isPossible && _fastPath(handle.isMask) }
 
+  @inlinable @inline(__always)
+  var observed: ObservedSet? { Small<Element>.isPossible ? nil : ObservedSet(handle: handle.bits) }
+
   /// The set must not be a mask.
   @inlinable @inline(__always)
-  var list: FlatArray<Element> { FlatArray(handle) }
+  var list: FlatArray<Element> {
+    guard let observed else { return FlatArray(handle) }
+    return FlatArray(Handle(bits: observed.handleOfElements(in: Self.self)))
+  }
 
   // MARK: Reading
 
-  @inlinable @inline(__always) public var count: Int { isMask ? handle.mask.nonzeroBitCount : list.count }
-  @inlinable @inline(__always) public var isEmpty: Bool { isMask ? handle.mask == 0 : list.isEmpty }
+  @inlinable @inline(__always)
+  public var count: Int { isMask ? handle.mask.nonzeroBitCount : observed?.count ?? FlatArray<Element>(handle).count }
+
+  @inlinable @inline(__always)
+  public var isEmpty: Bool { isMask ? handle.mask == 0 : observed?.isEmpty ?? FlatArray<Element>(handle).isEmpty }
 
   @inlinable static var invalidIndex: StaticString { "Attempting to access Set elements using an invalid index" }
 
@@ -108,9 +123,16 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
   @inlinable @inline(__always)
   public func _iterator(isQuiet: Bool) -> Iterator {
     if isQuiet { return Iterator(self) }
-    Orders.see(count: count)
-    let round = Orders.beginWalk(count: count, in: nil)
-    return Iterator(_slowPath(round != 0) ? Self(distinct: storedElements.reordered(inRound: round)) : self)
+    let set = observed == nil ? self : Self(distinct: list)
+    Orders.see(count: set.count)
+    let round = Orders.beginWalk(count: set.count, in: nil)
+    return Iterator(_slowPath(round != 0) ? Self(distinct: set.storedElements.reordered(inRound: round)) : set)
+  }
+
+  @inlinable @inline(__always)
+  public func _filteringLazily(_ isIncluded: (Element) throws -> Bool) -> Self? {
+    guard let observed, _hasNoOrder else { return nil }
+    return Self(observed: observed.filter(isIncluded))
   }
 
   @inlinable @inline(__always) public var _hasNoOrder: Bool { ce_trusts_closures() }
@@ -128,7 +150,8 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
 
   @inlinable @inline(__always)
   public func contains(_ element: Element) -> Bool {
-    isMask ? handle.mask & Small.bit(of: element) != 0 : position(of: element) != nil
+    if let observed { return observed.contains(observed.message(for: element)) }
+    return isMask ? handle.mask & Small.bit(of: element) != 0 : position(of: element) != nil
   }
 
   @inlinable
@@ -146,6 +169,7 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
 
   @inlinable @inline(__always)
   func filter(isQuiet: Bool, _ isIncluded: (Element) throws -> Bool) rethrows -> Self {
+    if let kept = _filteringLazily(isIncluded) { return kept }
     var iterator = _iterator(isQuiet: isQuiet)
     guard isMask else {
       return Self(distinct: try FlatArray(expecting: count, from: iterator) { try isIncluded($0) ? .some($0) : nil })
@@ -159,6 +183,11 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
 
   @inlinable @inline(__always) @discardableResult
   public mutating func insert(_ element: Element) -> (inserted: Bool, memberAfterInsert: Element) {
+    if let observed {
+      let message = observed.message(for: element)
+      self = Self(observed: observed.inserting(message))
+      return (!observed.contains(message), element)
+    }
     let bit = Small.bit(of: element)
     guard isMask, bit != 0 else { return insertIntoList(element) }
     defer { self = Self(mask: handle.mask | bit) }
@@ -173,15 +202,23 @@ public struct FlatSet<Element: Hashable>: Collection, FlatSequence, ~BitwiseCopy
     return (true, element)
   }
 
-  @inlinable @discardableResult
+  @inlinable @inline(__always) @discardableResult
   public mutating func update(with element: Element) -> Element? {
     let old = remove(element)
     insert(element)
     return old
   }
 
-  @inlinable @discardableResult
+  @inlinable @inline(__always) @discardableResult
   public mutating func remove(_ element: Element) -> Element? {
+    guard let observed else { return removeStored(element) }
+    let message = observed.message(for: element)
+    self = Self(observed: observed.removing(message))
+    return observed.contains(message) ? element : nil
+  }
+
+  @inlinable
+  mutating func removeStored(_ element: Element) -> Element? {
     if isMask {
       guard contains(element) else { return nil }
       Orders.current.pointee.removals &+= 1

@@ -17,6 +17,7 @@ extension FlatTable {
   /// In another order, any element could come before the first match. So the predicate must not fail on any.
   @inlinable @inline(__always)
   public func contains(where isMatch: (Element) throws -> Bool) rethrows -> Bool {
+    if let matches = _filteringLazily(isMatch) { return !matches.isEmpty }
     let hasNoOrder = _hasNoOrder
     var iterator = _iterator(isQuiet: hasNoOrder)
     var isFound = false
@@ -31,6 +32,7 @@ extension FlatTable {
 
   @inlinable @inline(__always)
   public func count(where isMatch: (Element) throws -> Bool) rethrows -> Int {
+    if let matches = _filteringLazily(isMatch) { return matches.count }
     var iterator = _iterator(isQuiet: _hasNoOrder)
     var count = 0
     while let element = iterator.next() { if try isMatch(element) { count &+= 1 } }

@@ -33,6 +33,15 @@ extension Report {
     }
   }
 
+  /// Why a long search had to do without network sets. Nil if nothing but their own speed has kept them out.
+  var noteOnMissingNetworkSets: String? {
+    guard seconds >= 10, facts.networkSets?.obstacle != .slowness, let entry = facts.plan.entry(for: .networkSets)
+    else {
+      return nil
+    }
+    return PlanEntry(.networkSets, reason: entry.reason ?? reasonAgainstNetworkSets).note
+  }
+
   /// Whether the search knows how many steps of each action have led to new states.
   package var hasCountedNewStates: Bool { spilledBytes == 0 && facts.networkSets?.hasExactDepth != false }
 

@@ -48,6 +48,21 @@ extension Layout {
     private static var unorderedAndLosing: UInt8 { 5 }
   }
 
+  /// A field that holds a Swift `Set`.
+  package struct SetSite {
+    package let offset: Int
+    package let type: PooledType
+  }
+
+  /// The sets that are fields of the state, or of plain structs in it.
+  package var sets: [SetSite] { sets(at: 0) }
+
+  private func sets(at offset: Int) -> [SetSite] {
+    if let pooled, pooled.form == .set { return [SetSite(offset: offset, type: pooled)] }
+    guard feature == nil, case .record(let fields) = kind else { return [] }
+    return fields.flatMap { $0.layout.sets(at: offset + $0.offset) }
+  }
+
   /// The networks that are not inside a list or an enum.
   package var networks: [NetworkSite] { networks(at: 0, in: nil) }
 
@@ -86,7 +101,15 @@ extension Layout {
 extension TransitionSystem {
   /// The index in `layout.networks` of the network whose messages an action receives, chooses or loses.
   package func network(of action: ActionTable) -> Int? {
-    guard let offset = action.networkOffset ?? action.choiceOffset ?? action.lossOffset else { return nil }
-    return layout.networks.firstIndex { $0.bytes.lowerBound == offset }
+    network(at: action.networkOffset ?? action.choiceOffset ?? action.lossOffset)
+  }
+
+  /// The same, including the actions whose ordinals are not just the slots of that network.
+  package func source(ofMessagesFor action: ActionTable) -> Int? {
+    network(of: action) ?? network(at: action.receiptOffset ?? action.listingOffset)
+  }
+
+  private func network(at offset: Int?) -> Int? {
+    offset.flatMap { offset in layout.networks.firstIndex { $0.bytes.lowerBound == offset } }
   }
 }

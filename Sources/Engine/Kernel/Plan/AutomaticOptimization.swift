@@ -38,8 +38,8 @@ struct AutomaticOptimization {
     AutomaticOptimization(
       feature: .networkSets,
       supported: [
-        .faultBudget, .laterStart, .erasure, .pooledValues, .fewestFaults, .threads, .spilling, .fullStorage,
-        .compactStorage, .temporalProperties, .witnesses, .tables, .stepCache,
+        .faultBudget, .laterStart, .erasure, .pooledValues, .fewestFaults, .threads, .spilling, .checkpoints,
+        .fullStorage, .compactStorage, .temporalProperties, .witnesses, .tables, .stepCache,
       ]),
   ]
 
@@ -71,8 +71,8 @@ struct AutomaticOptimization {
       [.tables, .stepCache, .networkSets], in: .versionComparison, "a comparison of two versions runs every step"),
     SearchRule(
       [.networkSets], in: .unsealableNetworks,
-      "they need one to seven networks that are fields of the state, and no services, counters, refinements or "
-        + "existentials"),
+      "they need one to seven networks that are fields of the state, or a Set of messages in a flat build, and no "
+        + "services, counters, refinements or existentials"),
     SearchRule([.networkSets], in: .stateLimit, "network sets cannot stop at a given number of states"),
     SearchRule([.networkSets], with: [.tables], .refusesExplicitRequests, "the caches work on single states"),
   ]

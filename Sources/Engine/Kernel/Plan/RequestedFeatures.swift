@@ -52,8 +52,9 @@ package struct RequestedFeatures: Equatable, Sendable {
     prefer(.quantities, if: options.checksLiveness && !system.quantities.isEmpty)
     prefer(.lateRequests, if: options.dropsLateRequests && system.reductions.lateRequests != nil)
     prefer(.stepCache, if: options.tables.use != .never && system.suitsStepCache)
-    prefer(.networkSets, if: options.networkSets.use == .auto && !system.layout.networks.isEmpty)
-    if wanted.contains(.networkSets) && !system.hasSealableNetworks { circumstances.insert(.unsealableNetworks) }
+    let hasMessages = !system.layout.networks.isEmpty || !system.reductions.observedSets.isEmpty
+    prefer(.networkSets, if: options.networkSets.use == .auto && hasMessages)
+    if wanted.contains(.networkSets) && !system.suitsNetworkSets { circumstances.insert(.unsealableNetworks) }
 
     let hasCalls = system.reductions.callReduction?.isActive ?? (system.reductions.makeCallReduction != nil)
     prefer(.mergedCalls, if: options.mergesCalls && hasCalls)

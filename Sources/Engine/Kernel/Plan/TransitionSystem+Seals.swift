@@ -5,13 +5,18 @@ extension TransitionSystem {
   /// network to a place where the seal goes unnoticed.
   package var hasSealableNetworks: Bool {
     let networks = layout.networks
-    guard (1...Layout.NetworkSite.sealLimit).contains(networks.count), actions.count <= UInt16.max,
-      networks.reduce(0, { $0 + $1.list.capacity }) < UInt16.max
-    else { return false }
+    return (1...Layout.NetworkSite.sealLimit).contains(networks.count)
+      && networks.reduce(0, { $0 + $1.list.capacity }) < UInt16.max && allowsSeals
+  }
 
-    // Services, the renumbering of counters and refinement mappings work on the bytes of a network.
-    return !layout.has { $0 == .service || $0.isCounter } && properties.allSatisfy { $0.refinement == nil }
-      && !layout.hasNestedNetwork && !layout.pooledTypes.contains { $0.type.form == .existential }
+  /// Whether network sets can run steps on sealed networks, or on views of sets.
+  package var suitsNetworkSets: Bool { hasSealableNetworks || !reductions.observedSets.isEmpty && allowsSeals }
+
+  /// Services, the renumbering of counters and refinement mappings work on the bytes of a network.
+  private var allowsSeals: Bool {
+    actions.count <= UInt16.max && !layout.has { $0 == .service || $0.isCounter }
+      && properties.allSatisfy { $0.refinement == nil } && !layout.hasNestedNetwork
+      && !layout.pooledTypes.contains { $0.type.form == .existential }
   }
 
   /// Whether the step cache can search this system, and is likely to make it faster.

@@ -13,6 +13,10 @@ package struct NetworkSetStatistics: Equatable, Sendable {
     package var isFailedTest: Bool = false
 
     package init(reason: String) { self.reason = reason }
+
+    package static var slowness: Obstacle {
+      Obstacle(reason: "they did not find states much faster; --network-sets always uses them anyway")
+    }
   }
 
   /// Nil if the result comes from the network sets.

@@ -46,6 +46,8 @@ package struct ActionTable {
   package var receiptOffset: Int?
   /// The offset of the `Network` whose messages are the values of the action's `each:` parameter.
   @usableFromInline package var choiceOffset: Int?
+  /// The same for an `each:` parameter that follows `for:` parameters.
+  @usableFromInline package var listingOffset: Int?
   /// The offset of a `Network`, if the action does nothing but lose one of its messages.
   @usableFromInline package var lossOffset: Int?
   /// Whether the action lists and sorts the values of its `each:` parameters in every state.

@@ -20,6 +20,8 @@ extension TransitionSystem {
     package var abstractView: AbstractView?
     /// Checks that the `View` is sound around the given state. Nil unless a view has been applied.
     package var flawOfView: (([UInt64]) -> Flaw?)?
+    /// The sets whose elements network sets can keep outside the state. Only flat code has any.
+    package var observedSets: [Layout.SetSite] = []
     /// Whether orbit representatives are chosen by colour refinement alone, as in old checkpoints.
     package var isRefinedOnly: Bool = false
   }

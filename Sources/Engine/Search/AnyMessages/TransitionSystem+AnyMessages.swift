@@ -12,6 +12,9 @@ extension TransitionSystem {
     if case let limit = Layout.NetworkSite.sealLimit, networks.count > limit {
       return "its state has more than \(limit) networks"
     }
+    if let action = actions.first(where: { $0.listingOffset != nil }) {
+      return "\(action.name) chooses a message after `for:` parameters; declare one action for each of their values"
+    }
 
     // Counters are renumbered after each step. This search keeps messages outside the state, so the renumbering would
     // miss any counters in them.

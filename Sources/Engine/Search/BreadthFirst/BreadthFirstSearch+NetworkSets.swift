@@ -8,9 +8,16 @@ extension BreadthFirstSearch {
     guard let supervisor = networkSetSupervisor, next.isEmpty, !isAnyWorkerBusy else { return }
     let explicit = NetworkSetSupervisor.ExplicitSearch(
       counters: counters, byteCount: byteCount,
-      reachedGoals: Set(system.properties.indices.filter { findings.properties[$0] != nil }))
+      reachedGoals: Set(system.properties.indices.filter { findings.properties[$0] != nil }),
+      resumed: checkpointer != nil && earlier.exploredStates > 0 ? earlier : nil)
 
+    // A checkpoint has only the explicit search, which does not change during the turn.
+    var isSaved = false
     let hasEnded = supervisor.takeTurn(after: explicit) { [self] sets, check in
+      if !isSaved && checkpointer?.schedule.isDue == true {
+        isSaved = true
+        writeCheckpoint()
+      }
       reportProgress { progress in
         progress.property = check.map { system.properties[$0.property].name }
         progress.visits = check?.visits ?? 0
@@ -56,11 +63,12 @@ extension BreadthFirstSearch {
     result.depth = max(depth, sets.depth ?? 0)
     result.unexploredStates = Int(clamping: sets.unexploredCount)
     result.statesOutsideConstraint = isFinished ? sets.excludedCount : explicit.statesOutsideConstraint
+    result.isComplete = isFinished && sets.isComplete
+    result.stopReason = isFinished ? (sets.isCut ? .maxDepth : supervisor.stopOfRound) : stopReason
+    if result.stopReason != nil { writeCheckpoint() }
     addResources(to: &result)
     result.searchMemory += sets.byteCount
 
-    result.isComplete = isFinished && sets.isComplete
-    result.stopReason = isFinished ? (sets.isCut ? .maxDepth : supervisor.stopOfRound) : stopReason
     if result.isComplete { for index in result.properties.indices { result.properties[index].verdict = .holds } }
     liveness?.add(to: &result, system, control)
     supervisor.round?.addPossibilities(to: &result)

@@ -11,6 +11,9 @@ import DistCheckTables
 ///
 /// With temporal properties, the explicit search keeps a small share too, because it finds short lassos sooner. The sets
 /// also look for lassos now and then, among the states that they have explored.
+///
+/// A checkpoint does not have the sets. After one, the explicit search therefore gets half of the work, so that a series
+/// of short runs still comes to an end.
 final class NetworkSetSupervisor {
   /// What the explicit search has done so far.
   struct ExplicitSearch {
@@ -18,6 +21,8 @@ final class NetworkSetSupervisor {
     let byteCount: Int
     /// The `sometimes` properties that have a witness.
     let reachedGoals: Set<Int>
+    /// The counters in the checkpoint from which the search has resumed, if it has.
+    let resumed: SearchCounters?
   }
 
   /// The temporal or `possible` property that the sets are checking, and how many sets they have looked at.
@@ -29,6 +34,8 @@ final class NetworkSetSupervisor {
   private static var payingShare: Double { 1 / 2 }
   /// With temporal properties, the explicit search gets another level if that keeps it within this share of the work.
   private static var explicitShare: Double { 1 / 48 }
+  /// The work that the sets get in a resumed search before they have to share it, which is about ten seconds.
+  private static var headStart: Double { 3e8 }
   /// The sets look for a lasso whenever their work has grown by this factor, and spend this part of it on that.
   private static var lassoSearchFactor: Int { 4 }
   private static var lassoSearchPart: Int { 12 }
@@ -39,7 +46,10 @@ final class NetworkSetSupervisor {
   private let setup: SearchSetup
   private let control: UnsafeMutablePointer<SearchControl>
   private let needsPaths: Bool
-  private lazy var suitsStepCache: Bool = setup.system.suitsStepCache
+  private lazy var costs: ExplicitCosts = ExplicitCosts(
+    setup.system, checksProgress: liveness != nil || setup.system.properties.contains { $0.kind == .possible })
+  /// The function that the current turn calls regularly.
+  private var pause: (NetworkSetSearch, Check?) -> Void = { _, _ in }
   private let options: NetworkSetOptions
   /// The findings of a finished search, in the terms of the real specification.
   private(set) var findings: Findings
@@ -51,7 +61,6 @@ final class NetworkSetSupervisor {
   private let liveness: Liveness?
   private lazy var conditions: FairnessConditions = FairnessConditions(setup.system)
   private var nextLassoSearch: Int
-  private lazy var checksProgress: Bool = liveness != nil || setup.system.properties.contains { $0.kind == .possible }
 
   init(_ setup: SearchSetup, _ liveness: Liveness?, _ control: UnsafeMutablePointer<SearchControl>) {
     self.setup = setup
@@ -65,13 +74,8 @@ final class NetworkSetSupervisor {
 
   /// The statistics for a result of the explicit search. Nil if the sets were never tried.
   var unusedStatistics: NetworkSetStatistics? {
-    let slow = search.map { _ in Self.slowness }
+    let slow = search.map { _ in NetworkSetStatistics.Obstacle.slowness }
     return (obstacle ?? slow).map { NetworkSetStatistics(obstacle: $0) }
-  }
-
-  private static var slowness: NetworkSetStatistics.Obstacle {
-    NetworkSetStatistics.Obstacle(
-      reason: "they did not find states much faster; --network-sets always uses them anyway")
   }
 
   private static var lackOfMemory: NetworkSetStatistics.Obstacle {
@@ -81,10 +85,12 @@ final class NetworkSetSupervisor {
   /// - Parameter pause: Is called regularly.
   /// - Returns: Whether the sets have ended the search. They then have its result.
   func takeTurn(after explicit: ExplicitSearch, pause: @escaping (NetworkSetSearch, Check?) -> Void) -> Bool {
-    guard obstacle == nil, options.use == .always || work(of: explicit) >= Double(options.leastExplicitWork),
+    guard obstacle == nil, options.use == .always || costs.exceeds(options.leastExplicitWork, explicit.counters),
       let search = search ?? begin(explicit)
     else { return false }
 
+    self.pause = pause
+    defer { self.pause = { _, _ in } }
     search.maxBytes = setup.bounds.memory - explicit.byteCount
     // Predicates can fail on messages that are not in flight. A real error is evaluated again for the report.
     return holdingTrapMessages {
@@ -101,24 +107,27 @@ final class NetworkSetSupervisor {
 
         if work >= nextLassoSearch {
           nextLassoSearch = Self.lassoSearchFactor * (work + 1)
-          if findsLasso(search, maxWork: max(options.leastTrial, work / Self.lassoSearchPart), pause) { return true }
+          if findsLasso(search, maxWork: max(options.leastTrial, work / Self.lassoSearchPart)) { return true }
           if obstacle != nil { return false }
         }
         if isTurnOfExplicitSearch(explicit, after: work) { return false }
       }
       pause(search, nil)
-      return endsSearch(search, after: explicit, pause)
+      return endsSearch(search, after: explicit)
     } isReported: { _ in
       false
     }
   }
 
   private func isTurnOfExplicitSearch(_ explicit: ExplicitSearch, after work: Int) -> Bool {
-    guard nextLassoSearch != .max, options.use != .always, explicit.byteCount < setup.bounds.memory / 16 else {
-      return false
-    }
+    guard options.use != .always else { return false }
+    let done = costs.work(ofSearch: explicit.counters)
+    if let resumed = explicit.resumed { return done - costs.work(ofSearch: resumed) + Self.headStart < Double(work) }
+
+    // The explicit search finds nothing sooner than the sets do, unless it looks for lassos.
+    guard nextLassoSearch != .max, explicit.byteCount < setup.bounds.memory / 16 else { return false }
     let growth = Double(explicit.counters.storedStates) / Double(max(1, explicit.counters.exploredStates))
-    return growth * self.work(of: explicit) < Self.explicitShare * Double(work)
+    return growth * done < Self.explicitShare * Double(work)
   }
 
   private func begin(_ explicit: ExplicitSearch) -> NetworkSetSearch? {
@@ -130,31 +139,14 @@ final class NetworkSetSupervisor {
     return search
   }
 
-  /// The time of the explicit search, in the unit of the sets' work.
-  private func work(of explicit: ExplicitSearch) -> Double {
-    // These are the times of a state and of a step with the step cache, or else with the transition cache.
-    let costs: (state: Double, step: Double) = suitsStepCache ? (6, 2) : (1, 0.25)
-    return costs.state * Double(explicit.counters.exploredStates) + costs.step
-      * Double(explicit.counters.generatedStates)
-  }
-
-  /// The same, together with the liveness check of those states, which takes all their steps again.
-  private func wholeWork(of explicit: ExplicitSearch) -> Double {
-    guard checksProgress else { return work(of: explicit) }
-    // The check cannot use the step cache, and the transition cache often does not pay for a model with a network.
-    let costs: (action: Double, step: Double) = suitsStepCache ? (8, 2) : (4, 1)
-    return work(of: explicit) + costs.action * Double(setup.system.actions.count * explicit.counters.exploredStates)
-      + costs.step * Double(explicit.counters.generatedStates)
-  }
-
   /// What the explicit search would need for the states of the sets.
   private func savedWork(by search: NetworkSetSearch, after explicit: ExplicitSearch) -> Double {
     let states = Double(search.stateCount) + Double(search.knownStateCount ?? 0) / 4
-    return states * wholeWork(of: explicit) / Double(max(1, explicit.counters.exploredStates))
+    return states * costs.wholeWork(explicit.counters) / Double(max(1, explicit.counters.exploredStates))
   }
 
   private func pays(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
-    let explicitWork = wholeWork(of: explicit)
+    let explicitWork = costs.wholeWork(explicit.counters)
     let savedWork = savedWork(by: search, after: explicit)
     let work = Double(search.work.current)
     let trial = min(max(Self.trialShares.lowerBound, savedWork / max(1, work) / 8), Self.trialShares.upperBound)
@@ -163,21 +155,19 @@ final class NetworkSetSupervisor {
     return search.isNearlyDone || work < allowance + Self.payingShare * savedWork
   }
 
-  private func endsSearch(
-    _ search: NetworkSetSearch, after explicit: ExplicitSearch, _ pause: @escaping (NetworkSetSearch, Check?) -> Void
-  ) -> Bool {
+  private func endsSearch(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
     switch search.status {
     case .running where control.pointee.isStopped, .stopped:
       let states = search.knownStateCount ?? search.stateCount
       if states > explicit.counters.storedStates || search.suspicion != nil || search.unfinished != nil { return true }
-      giveUp(Self.slowness)
+      giveUp(.slowness)
     case .running:
-      if search.byteCount > setup.bounds.memory / 8 { giveUp(Self.slowness) }
+      if search.byteCount > setup.bounds.memory / 8 { giveUp(.slowness) }
     case .finished:
       if let confirmed = Findings(confirming: search.findings, in: setup.system) {
         findings = confirmed
         // As in the explicit search, a safety violation leaves the other properties open.
-        return !search.isComplete && !search.isCut || checksLiveness(search, after: explicit, pause)
+        return !search.isComplete && !search.isCut || checksLiveness(search, after: explicit)
       }
       giveUp(NetworkSetStatistics.Obstacle(reason: "the specification does not confirm one of their findings"))
     case .outOfMemory: giveUp(Self.lackOfMemory)
@@ -189,24 +179,17 @@ final class NetworkSetSupervisor {
   // MARK: Liveness
 
   /// Returns the round, and why it has ended early, if it has.
-  private func runRound(
-    on search: NetworkSetSearch, maxWork: Int, _ pause: @escaping (NetworkSetSearch, Check?) -> Void
-  )
-    -> (round: SetLivenessRound, halt: SetHalt?)
-  {
+  private func runRound(on search: NetworkSetSearch, maxWork: Int) -> (round: SetLivenessRound, halt: SetHalt?) {
     let round = SetLivenessRound(setup.system, liveness, conditions, options)
     do {
-      try round.run(on: search, maxWork: maxWork) { visits in pause(search, round.current.map { ($0, visits) }) }
+      try round.run(on: search, maxWork: maxWork) { [pause] visits in pause(search, round.current.map { ($0, visits) })
+      }
       return (round, nil)
     } catch { return (round, error) }
   }
 
-  private func findsLasso(
-    _ search: NetworkSetSearch, maxWork: Int, _ pause: @escaping (NetworkSetSearch, Check?) -> Void
-  )
-    -> Bool
-  {
-    let (round, halt) = runRound(on: search, maxWork: maxWork, pause)
+  private func findsLasso(_ search: NetworkSetSearch, maxWork: Int) -> Bool {
+    let (round, halt) = runRound(on: search, maxWork: maxWork)
     if case .aborted(.givenUp(let obstacle)) = halt { giveUp(obstacle) }
     guard obstacle == nil, round.isViolated, halt != .aborted(.outOfMemory) else { return false }
 
@@ -217,19 +200,17 @@ final class NetworkSetSupervisor {
   }
 
   /// Returns false if the explicit search has to go on.
-  private func checksLiveness(
-    _ search: NetworkSetSearch, after explicit: ExplicitSearch, _ pause: @escaping (NetworkSetSearch, Check?) -> Void
-  ) -> Bool {
+  private func checksLiveness(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
     if needsPaths { search.keepWitnessPaths() }
     let affordable = Double(options.leastExplanationWork) + 2 * savedWork(by: search, after: explicit)
     let maxWork = options.use == .always ? .max : Int(min(affordable, 1e18))
-    let (round, halt) = runRound(on: search, maxWork: maxWork, pause)
+    let (round, halt) = runRound(on: search, maxWork: maxWork)
 
     // A state takes at least a few bytes.
     let isTooLarge = search.stateCount > setup.bounds.memory / 8
     switch halt {
     case nil: break
-    case .workLimit: giveUp(Self.slowness)
+    case .workLimit: giveUp(.slowness)
     case .aborted(.givenUp(let obstacle)): giveUp(obstacle)
     case .aborted(.outOfMemory) where !isTooLarge: giveUp(Self.lackOfMemory)
     case .aborted(.outOfMemory): stopOfRound = .memory

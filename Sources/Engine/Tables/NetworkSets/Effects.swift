@@ -81,6 +81,12 @@ final class Effects {
       || words.count == Word.sent && words[Word.keepsMessage] | words[Word.removal] | words[Word.update] == 0
   }
 
+  /// Whether an effect leaves the received message where it is.
+  @inline(__always)
+  func keepsMessage(_ number: UInt32) -> Bool {
+    number != 0 && numbers[number][Word.keepsMessage] == 1 && numbers[number][Word.update] == 0
+  }
+
   private func key(_ message: some BinaryInteger) -> MessageKey {
     diagrams.order[UInt16(truncatingIfNeeded: message)]
   }

@@ -26,6 +26,18 @@ struct MessageFilter: BitwiseCopyable {
   fileprivate var isComplementInAll: Bool { form == Self.isComplementInAll }
   fileprivate var listed: UnsafeBufferPointer<UInt32> { UnsafeBufferPointer(start: bits, count: wordCount) }
 
+  /// The filter must be a result of `takeListed`.
+  @inline(__always)
+  func forEachListed(_ body: (UInt16) -> Void) {
+    for word in 0..<wordCount {
+      var rest = bits[word]
+      while rest != 0 {
+        body(UInt16(truncatingIfNeeded: word &<< 5 | rest.trailingZeroBitCount))
+        rest &= rest &- 1
+      }
+    }
+  }
+
   @inline(__always)
   func contains(_ message: UInt16) -> Bool {
     let word = Int(message &>> 5)

@@ -25,6 +25,10 @@ final class NetworkQueries {
     case countAfterSending = "counts the messages of a growing network after it has changed"
     case useAfterUpdate = "reads or changes the messages of a network after updateAll"
     case updateOfLink = "changes the link of a message, or the message that it receives from a FIFO network"
+    case tooManySets = "derives too many different sets from a set of messages"
+    case tooManyMessages = "makes more than 16,383 different messages"
+    case inexactEquality = "puts values into a set that == does not tell apart by their bytes"
+    case throwingPredicate = "passes a set of messages a closure that throws an error"
   }
 
   /// What a step does to the messages that it does not see: the numbers of a filter, and of a `MessageUpdate`.
@@ -51,10 +55,12 @@ final class NetworkQueries {
 
   private let diagrams: Diagrams
   private let filters: MessageFilters
+  private let survey: MessageSurvey
   private let messages: MessageNumbers
   private let control: UnsafeMutablePointer<SearchControl>
-  private var situation: Situation = Situation(core: 0, message: nil, others: .silent)
+  private(set) var situation: Situation = Situation(core: 0, message: nil, others: .silent)
   private let list: FlatList<UInt16> = FlatList()
+  private let unsurveyed: FlatList<UInt16> = FlatList()
   private var hasList: Bool = false
   private let views: FlatList<View> = FlatList()
 
@@ -79,19 +85,20 @@ final class NetworkQueries {
   private let record: UnsafeMutablePointer<UInt64>
 
   init(
-    _ numbers: ContentNumbers, _ diagrams: Diagrams, _ filters: MessageFilters,
+    _ numbers: ContentNumbers, _ diagrams: Diagrams, _ filters: MessageFilters, _ survey: MessageSurvey,
     _ control: UnsafeMutablePointer<SearchControl>, in memory: ScratchMemory
   ) {
     self.numbers = numbers
     record = memory.allocate(diagrams.messages.recordWords)
     self.diagrams = diagrams
     self.filters = filters
+    self.survey = survey
     self.control = control
     messages = diagrams.messages
   }
 
   deinit {
-    for list in [list, excluded] { list.deallocate() }
+    for list in [list, unsurveyed, excluded] { list.deallocate() }
     matches.deallocate()
     changes.deallocate()
     update.deallocate()
@@ -150,7 +157,10 @@ final class NetworkQueries {
   ///
   /// - Returns: Whether the run has to be repeated.
   func excludesFailedCandidate() -> Bool {
-    guard let message = probe.current else { return false }
+    probe.current.map(excludes(failed:)) ?? false
+  }
+
+  func excludes(failed message: UInt16) -> Bool {
     guard witness.elements.contains(message) else {
       excluded.append(message)
       return true
@@ -158,6 +168,20 @@ final class NetworkQueries {
     filters.list(message)
     _ = answer(filters.takeListed(), isExact: false)
     return false
+  }
+
+  /// Calls the body once with each message that some list of the situation may have, unless it is excluded.
+  @inline(__always)
+  func forEachPossibleMessage(_ body: (UInt16) -> Void) {
+    var possible = survey.present
+    if !situation.isSurveyed {
+      diagrams.forEachMessage(in: situation.others(diagrams)) { message, _ in filters.list(message) }
+      unsurveyed.removeAll()
+      filters[filters.takeListed()].forEachListed(unsurveyed.append)
+      possible = unsurveyed
+    }
+    for message in possible.elements where excluded.count == 0 || !excluded.elements.contains(message) { body(message) }
+    evaluationCount &+= possible.count / 4
   }
 
   // MARK: Seals
@@ -223,18 +247,18 @@ final class NetworkQueries {
     return UInt16(witness.elements.count(where: filter.contains))
   }
 
-  private func answer(_ filter: UInt32, isExact: Bool) -> Int {
+  func answer(_ filter: UInt32, isExact: Bool) -> Int {
     guard filter != 0 else { return 0 }
     let count = isExact ? countInWitness(filter) : min(1, countInWitness(filter))
     require(Condition(filter: filter, least: count, most: isExact || count == 0 ? count : .max))
     return Int(count)
   }
 
-  private func require(_ condition: Condition) {
+  func require(_ condition: Condition) {
     if replay == nil && !conditions.elements.contains(condition) { conditions.append(condition) }
   }
 
-  private func refuse(_ reason: Refusal) -> Never {
+  func refuse(_ reason: Refusal) -> Never {
     refusal = reason
     raiseSignal(.networkRead)
   }

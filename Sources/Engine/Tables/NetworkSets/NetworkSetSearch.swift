@@ -167,7 +167,7 @@ package final class NetworkSetSearch {
         levels?.forEachRoot(body)
         other?.forEachRoot(body)
       }
-      model.steps.forgetDiagrams()
+      model.survey.forget()
     }
     guard status == .running || other != nil else { return }
     if byteCount > maxBytes || model.isNearlyFull { diagrams.abortForLackOfMemory() }

@@ -68,13 +68,21 @@ final class SetJudge {
   // MARK: States
 
   @inline(__always)
-  func isSettled(_ core: Int) -> Bool { core < isSettled.count && isSettled[core] }
+  private func isSettled(_ core: Int) -> Bool { core < isSettled.count && isSettled[core] }
 
   /// Checks some new states, and returns those that are within the state constraint.
   @inline(__always)
   func admit(_ set: Diagram, to core: Int, depth: Int) -> Diagram {
     guard isSettled(core) else { return check(set, in: core, depth: depth) }
     return model.plainStatus(of: CompiledParts.constraint, in: core) == .holds ? set : .empty
+  }
+
+  /// Like `admit`, but checks only the states outside the constraint. The caller has to admit the others later.
+  func constrain(_ set: Diagram, to core: Int) -> Diagram {
+    guard !set.isEmpty else { return set }
+    let inside = model.lists(of: set, satisfying: CompiledParts.constraint, in: core)
+    if inside != set { _ = admit(diagrams.subtracting(inside, from: set), to: core, depth: 0) }
+    return inside
   }
 
   private func check(_ set: Diagram, in core: Int, depth: Int) -> Diagram {
@@ -116,10 +124,19 @@ final class SetJudge {
 
   /// The equivalent of `Expander.checkStopping`.
   func checkStopping(_ set: Diagram, in core: Int, depth: Int) {
+    guard !set.isEmpty else { return }
     if !isRestricted { isRestricted = model.lists(of: set, satisfying: CompiledParts.mayStop, in: core) != set }
-    guard isRestricted, model.plainStatus(of: CompiledParts.mayStop, in: core) != .holds else { return }
+    guard isRestricted, model.plainStatus(of: CompiledParts.mayStop, in: core) != .holds,
+      !model.steps.alwaysLeaves(core, set)
+    else { return }
 
-    model.steps.forEachStep(from: core, set) { step in
+    func isWanted(_ move: SetSteps.Move) -> Bool {
+      guard !parts.actions[Int(move.action)].isCrash else { return false }
+      guard move.target != core else { return !model.steps.changesNoList(move) }
+      cover.addUnconditionalStep(receiving: move.received)
+      return false
+    }
+    model.steps.forEachStep(from: core, set, where: isWanted) { step in
       guard !parts.actions[step.action].isCrash else { return }
       cover.add(step, diagrams.subtracting(unchangedLists(of: step, in: core), from: step.others), in: model)
     }

@@ -10,9 +10,12 @@ struct Situation {
   private let lists: Diagram
   /// Whether the lists still have the received message. Most code runs without them, so it is taken only on demand.
   private let haveMessage: Bool
+  /// Whether the states are among those of the `MessageSurvey`.
+  let isSurveyed: Bool
 
   /// - Parameter others: The lists without the received message.
-  init(core: Int, message: UInt16?, others: Diagram) {
+  init(core: Int, message: UInt16?, others: Diagram, isSurveyed: Bool = false) {
+    self.isSurveyed = isSurveyed
     self.core = core
     self.message = message
     lists = others
@@ -20,7 +23,8 @@ struct Situation {
   }
 
   /// The states of a set in which a message can be received.
-  init(core: Int, message: UInt16?, among set: Diagram) {
+  init(core: Int, message: UInt16?, among set: Diagram, isSurveyed: Bool = false) {
+    self.isSurveyed = isSurveyed
     self.core = core
     self.message = message
     lists = set
@@ -47,6 +51,8 @@ final class SetLearner {
   }
 
   let queries: NetworkQueries
+  /// Nil unless the state has observed sets.
+  let views: SetViews?
   /// The result of the last `learn`: its status, and then the target and the effect of each step.
   let result: FlatList<UInt32> = FlatList()
   private(set) var runCount: Int = 0
@@ -68,12 +74,15 @@ final class SetLearner {
   private let listWords: UnsafeMutablePointer<UInt64>
   private let picked: FlatList<UInt16> = FlatList()
   private let maxCandidates: Int
+  /// For each action, whether its `each:` parameter has needed all candidates.
+  private let listsWholly: FlatList<Bool> = FlatList()
   private var predicateRunCount: Int = 0
   private var loaded: Situation = Situation(core: -1, message: nil, others: .empty)
 
   init(
     _ system: TransitionSystem, _ parts: CompiledParts, _ coder: ContentCoder, _ diagrams: Diagrams,
-    _ filters: MessageFilters, _ effects: Effects, _ control: UnsafeMutablePointer<SearchControl>, maxCandidates: Int,
+    _ filters: MessageFilters, _ survey: MessageSurvey, _ effects: Effects,
+    _ control: UnsafeMutablePointer<SearchControl>, maxCandidates: Int,
     labeller: StepLabeller?, in memory: ScratchMemory
   ) {
     self.system = system
@@ -84,9 +93,11 @@ final class SetLearner {
     self.control = control
     self.maxCandidates = maxCandidates
     sample = StepSample(system)
-    queries = NetworkQueries(coder.numbers, diagrams, filters, control, in: memory)
+    queries = NetworkQueries(coder.numbers, diagrams, filters, survey, control, in: memory)
     queries.refusesPredicates = system.codeFacts.map { $0.hasImpureMessagePredicate || !$0.isKnown } ?? false
-    runner = SealedRunner(parts, coder, sample, queries, labeller: labeller, in: memory)
+    views = system.reductions.observedSets.isEmpty ? nil : SetViews(queries, coder, filters, control, in: memory)
+    listsWholly.append(repeating: false, count: parts.actions.count)
+    runner = SealedRunner(parts, coder, sample, queries, views: views, labeller: labeller, in: memory)
     scan = SuccessorScan(system)
     batch = SuccessorBatch(stateWords: coder.stateWords, in: memory)
     listWords = memory.zeros(coder.listWords)
@@ -95,6 +106,7 @@ final class SetLearner {
   deinit {
     result.deallocate()
     picked.deallocate()
+    listsWholly.deallocate()
     scan.deallocate()
   }
 
@@ -115,10 +127,12 @@ final class SetLearner {
     repeat {
       queries.beginRun()
       outcome = run(job)
-    } while outcome == .failed && !runner.wasAbandoned && excludesFailedCandidate()
+    } while outcome == .failed && !runner.wasAbandoned && excludesFailedCandidate() || widensListing(of: job)
 
     if runner.wasAbandoned && !isStopped {
-      giveUp(because: part(of: job), "passes the network a predicate that takes too long for some message")
+      giveUp(
+        because: part(of: job),
+        "passes \(views == nil ? "the network" : "a set") a predicate that takes too long for some message")
       return false
     }
 
@@ -130,6 +144,9 @@ final class SetLearner {
     case .failed:
       result.append(Status.isError.rawValue)
       return confirmsError(job, situation)
+    case .returnsMessage:
+      giveUp(because: part(of: job), "puts the message that it receives back on a FIFO network")
+      return false
     case .needsWholeState:
       let reason = queries.refusal?.rawValue ?? "loops over a network, or uses it as a whole"
       let part = parts.lastPart.pointee
@@ -142,9 +159,14 @@ final class SetLearner {
   /// Returns nil if the number depends on the messages in flight.
   func instanceCount(of action: Int, _ situation: Situation) -> Int? {
     load(situation)
-    queries.beginRun()
-    runCount &+= 1
-    return runner.instanceCount(of: action).flatMap { hasConditions ? nil : $0 }
+    var count: Int?
+    repeat {
+      queries.beginRun()
+      views?.listsPartially = !listsWholly[action]
+      runCount &+= 1
+      count = runner.instanceCount(of: action)
+    } while widensListing(of: SealedRunner.Job(index: action))
+    return hasConditions ? nil : count
   }
 
   private func load(_ situation: Situation) {
@@ -157,10 +179,19 @@ final class SetLearner {
 
   private func run(_ job: SealedRunner.Job) -> SealedRunner.Outcome {
     runCount &+= 1
+    views?.listsPartially = !job.isPredicate && !listsWholly[job.index]
     return runner.run(job)
   }
 
+  /// Returns whether the run has to be repeated, with all candidates.
+  private func widensListing(of job: SealedRunner.Job) -> Bool {
+    guard views?.needsAllCandidates == true else { return false }
+    listsWholly[job.index] = true
+    return true
+  }
+
   private func excludesFailedCandidate() -> Bool {
+    if let views { return views.excludesFailedCandidate() }
     guard queries.excludesFailedCandidate() else { return false }
     // An evaluation error is slow, and most of them come from messages of other cores.
     queries.usesFewCandidates = true

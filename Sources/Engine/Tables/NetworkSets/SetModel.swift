@@ -16,6 +16,7 @@ final class SetModel {
   let parts: CompiledParts
   let diagrams: Diagrams
   let filters: MessageFilters
+  let survey: MessageSurvey
   let effects: Effects
   let learner: SetLearner
   let steps: SetSteps
@@ -38,17 +39,20 @@ final class SetModel {
     atoms = TemporalAtoms(system, includingTemporal: fairness != nil)
     labeller = fairness.map { [atoms] in StepLabeller(system, atoms, fairness: $0) }
     parts = CompiledParts(system, checks, atoms: atoms.predicates, in: memory)
-    numbers = try ContentNumbers(system.layout, maxValues: options.maxCores, maxMessages: MessageKey.messageLimit)
+    numbers = try ContentNumbers(
+      system.layout, observing: system.reductions.observedSets, maxValues: options.maxCores,
+      maxMessages: MessageKey.messageLimit)
     diagrams = try Diagrams(numbers.messages, control, maxBytes: maxBytes, leastCollected: options.leastCollected)
     filters = try MessageFilters(numbers.messages, maxBytes: maxBytes)
+    survey = MessageSurvey(diagrams)
     effects = try Effects(diagrams, filters, maxBytes: maxBytes)
 
     let coder = ContentCoder(numbers, stateWords: system.layout.words, in: memory)
     learner = SetLearner(
-      system, parts, coder, diagrams, filters, effects, control, maxCandidates: options.maxCandidates,
+      system, parts, coder, diagrams, filters, survey, effects, control, maxCandidates: options.maxCandidates,
       labeller: labeller, in: memory)
-    variants = try Variants(diagrams, filters, learner, maxBytes: maxBytes)
-    steps = try SetSteps(diagrams, effects, variants, learner, maxBytes: maxBytes)
+    variants = try Variants(diagrams, filters, survey, learner, maxBytes: maxBytes)
+    steps = try SetSteps(diagrams, survey, effects, variants, learner, maxBytes: maxBytes)
     predicates = try PagedList(maxBytes: maxBytes)
   }
 
@@ -59,7 +63,7 @@ final class SetModel {
 
   /// A repeatable measure of the time spent so far.
   var work: Int {
-    diagrams.work + steps.work + variants.work + Self.workPerRun * learner.runCount
+    diagrams.work + survey.work + steps.work + variants.work + Self.workPerRun * learner.runCount
       + Self.workPerOffer * learner.offerCount + learner.queries.evaluationCount
   }
 
@@ -91,7 +95,8 @@ final class SetModel {
   func partition(_ set: Diagram, by predicate: Int, in core: Int, _ body: (Diagram, SetLearner.Status) -> Void) {
     let job = SealedRunner.Job(index: predicate, isPredicate: true)
     if parts.predicates[predicate].receives { return partition(set, byReceiving: job, in: core, body) }
-    variants.partition(set, by: job, in: core, receiving: nil, chain(of: predicate, in: core)) { lists, result in
+    let situation = Situation(core: core, message: nil, others: set, isSurveyed: set == survey.set)
+    variants.partition(situation, by: job, chain(of: predicate, in: core)) { lists, result in
       body(lists, SetLearner.Status(rawValue: result[0]).unsafelyUnwrapped)
     }
   }
@@ -108,8 +113,7 @@ final class SetModel {
     for message in [nil] + heads.sorted() {
       let key = [core, job.index, message.map(Int.init) ?? -1]
       var chain = receiptChains[key] ?? Variants.Chain()
-      let others = Situation(core: core, message: message, among: set).others(diagrams)
-      variants.partition(others, by: job, in: core, receiving: message, &chain) { lists, result in
+      variants.partition(Situation(core: core, message: message, among: set), by: job, &chain) { lists, result in
         let sources = steps.sources(lists, receiving: message)
         if result[0] == SetLearner.Status.holds.rawValue { holding = diagrams.union(holding, sources) }
         if result[0] == SetLearner.Status.isError.rawValue { failing = diagrams.union(failing, sources) }
@@ -128,6 +132,7 @@ final class SetModel {
 
   /// The lists of a set in which a predicate is true.
   func lists(of set: Diagram, satisfying predicate: Int, in core: Int) -> Diagram {
+    if plainStatus(of: predicate, in: core) == .holds { return set }
     var rest = set
     partition(set, by: predicate, in: core) { lists, status in
       if status != .holds { rest = diagrams.subtracting(lists, from: rest) }

@@ -11,6 +11,8 @@ final class SetSelfTest {
     case steps = "a learned step differs from the real one"
     /// The same for the properties and their atoms, the constraint and `mayStop`.
     case predicates = "a learned property differs from the real one"
+    /// No pooled value has a number that stands for a view of an observed set.
+    case views = "a value has the number of a view"
   }
 
   private struct Successor: Comparable {
@@ -48,6 +50,7 @@ final class SetSelfTest {
 
   /// - Parameter depth: The depth up to which the sets have all states.
   func falseFact(steps: Int, depth: Int) -> Fact? {
+    if model.learner.views != nil && !SetViews.haveNumbersOfTheirOwn { return .views }
     for firing in model.learner.sample.contents.all where !model.diagrams.isAborted {
       if let fact = falseFact(in: firing.state, action: firing.choice.action) { return fact }
     }

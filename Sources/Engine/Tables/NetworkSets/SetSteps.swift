@@ -36,6 +36,8 @@ final class SetSteps {
     fileprivate static var branch: UInt32 { .max }
     fileprivate static var nothing: UInt32 { .max - 1 }
     static var noMessage: UInt16 { .max }
+
+    @inline(__always) var received: UInt16? { message == Self.noMessage ? nil : message }
   }
 
   /// An instance, or its check of one step property, whose result depends on other messages or is a finding.
@@ -68,22 +70,23 @@ final class SetSteps {
   /// For each action, whether its instances are learned one by one.
   private let isSplit: UnsafeMutablePointer<Bool>
 
-  /// The messages that can be received in `listedSet`. They and `noMessage` are marked with `listing`.
-  private let heads: FlatList<UInt16> = FlatList()
-  private let headMarks: UnsafeMutablePointer<Int>
-  private var listing: Int = 0
-  private var listedSet: Diagram = .empty
+  /// For each action, a bit for each observed set from which it has been able to choose.
+  private let chosenSets: UnsafeMutablePointer<UInt8>
   private let learnedMarks: UnsafeMutablePointer<Int>
   private var visit: Int = 0
 
   private let diagrams: Diagrams
+  private let survey: MessageSurvey
   private let effects: Effects
   private let variants: Variants
   private let learner: SetLearner
   private let parts: CompiledParts
   private let messages: MessageNumbers
 
-  init(_ diagrams: Diagrams, _ effects: Effects, _ variants: Variants, _ learner: SetLearner, maxBytes: Int)
+  init(
+    _ diagrams: Diagrams, _ survey: MessageSurvey, _ effects: Effects, _ variants: Variants, _ learner: SetLearner,
+    maxBytes: Int
+  )
     throws(OutOfMemory)
   {
     let rows = try PagedList<Row>(maxBytes: maxBytes)
@@ -94,13 +97,14 @@ final class SetSteps {
     self.rows = rows
     self.branches = branches
     self.diagrams = diagrams
+    self.survey = survey
     self.effects = effects
     self.variants = variants
     self.learner = learner
     parts = learner.parts
     messages = diagrams.messages
     isSplit = .filled(with: false, count: parts.actions.count)
-    headMarks = calloc(1 << 16, MemoryLayout<Int>.size)!.bindMemory(to: Int.self, capacity: 1 << 16)
+    chosenSets = .filled(with: 0, count: parts.actions.count)
     learnedMarks = calloc(1 << 16, MemoryLayout<Int>.size)!.bindMemory(to: Int.self, capacity: 1 << 16)
   }
 
@@ -109,17 +113,13 @@ final class SetSteps {
     rows.deallocate()
     branches.deallocate()
     added.deallocate()
-    heads.deallocate()
     isSplit.deallocate()
-    free(headMarks)
+    chosenSets.deallocate()
     free(learnedMarks)
   }
 
   var byteCount: Int { 2 * rows.byteCount + branches.byteCount + moveCount * MemoryLayout<Move>.stride }
   var isNearlyFull: Bool { rows.isNearlyFull || branches.isNearlyFull }
-
-  /// The diagrams have been renumbered.
-  func forgetDiagrams() { listedSet = .empty }
 
   private func moves(of core: Int) -> UnsafeMutableBufferPointer<Move> {
     rows.grow(to: core &+ 1)
@@ -138,26 +138,54 @@ final class SetSteps {
     _ body: (SetStep) -> Void
   ) {
     guard !set().isEmpty else { return }
-    listHeads(of: set())
-    learnHeads(in: core, set())
+    learnSteps(from: core, set())
 
     var current = -1
-    var message: UInt16?
-    var others = Diagram.empty
-    for move in moves(of: core) where move.target != Move.nothing && headMarks[Int(move.message)] == listing {
+    var situation = Situation(core: core, message: nil, others: .empty)
+    for move in moves(of: core) where isOffered(move) {
       guard move.target == Move.branch || isWanted(move) else { continue }
+      guard !diagrams.isAborted else { return }
+      if move.target != Move.branch && effects.keepsMessage(move.effect) && isCertain(move) && set() == survey.set {
+        // Taking the message out of every list, and putting it back, would rebuild the diagram twice.
+        take(move, nil, set(), isUnconditional: true, body)
+        continue
+      }
+
       if current != Int(move.message) {
         current = Int(move.message)
-        message = move.message == Move.noMessage ? nil : move.message
-        others = Situation(core: core, message: message, among: set()).others(diagrams)
+        let others = Situation(core: core, message: move.received, among: set()).others(diagrams)
+        situation = Situation(core: core, message: move.received, others: others, isSurveyed: set() == survey.set)
       }
-      guard !diagrams.isAborted else { return }
-
       if move.target == Move.branch {
-        take(branches.base + Int(move.effect), Int(move.action), core, message, others, body)
+        take(branches.base + Int(move.effect), Int(move.action), situation, body)
       } else {
-        take(move, message, others, isUnconditional: true, body)
+        take(move, situation.message, situation.others(diagrams), isUnconditional: true, body)
       }
+    }
+  }
+
+  /// Whether a move is a step that some list of the surveyed set can take.
+  @inline(__always)
+  private func isOffered(_ move: Move) -> Bool {
+    move.target != Move.nothing && move.received.map(survey.isHead) ?? true
+  }
+
+  /// Whether every list of the surveyed set has the message of a move.
+  @inline(__always)
+  func isCertain(_ move: Move) -> Bool { move.received.map(survey.isCertain) ?? true }
+
+  /// Whether a move that stays in its core leaves every list of the surveyed set as it is.
+  @inline(__always)
+  func changesNoList(_ move: Move) -> Bool {
+    let effect = effects[move.effect, receiving: move.received]
+    return effect.kept == move.received && effect.isLocal && effect.sent.allSatisfy { survey.isCertain(UInt16($0)) }
+  }
+
+  /// Whether one step leads from all states of a set to another core. Crashes do not count.
+  func alwaysLeaves(_ core: Int, _ set: Diagram) -> Bool {
+    learnSteps(from: core, set)
+    return moves(of: core).contains {
+      $0.target < Move.nothing && $0.target != core && isCertain($0) && !parts.actions[Int($0.action)].isCrash
     }
   }
 
@@ -224,12 +252,13 @@ final class SetSteps {
   }
 
   private func take(
-    _ branch: UnsafeMutablePointer<Branch>, _ action: Int, _ core: Int, _ message: UInt16?, _ others: Diagram,
-    _ body: (SetStep) -> Void
+    _ branch: UnsafeMutablePointer<Branch>, _ action: Int, _ situation: Situation, _ body: (SetStep) -> Void
   ) {
+    let message = situation.message
+    let others = situation.others(diagrams)
     let job = branch.pointee.job(of: action)
     let part = branch.pointee.property < 0 ? .action(action) : parts.stepProperties[Int(branch.pointee.property)].part
-    variants.partition(others, by: job, in: core, receiving: message, branch.pointer(to: \.variants)!) {
+    variants.partition(situation, by: job, branch.pointer(to: \.variants)!) {
       lists, result in
       func report(_ result: SetStep.Result) {
         body(SetStep(action: action, message: message, others: lists, isUnconditional: false, result: result))
@@ -249,30 +278,17 @@ final class SetSteps {
 
   // MARK: Learning
 
-  private func listHeads(of set: Diagram) {
-    guard set != listedSet else { return }
-    listedSet = set
-    listing &+= 1
-    heads.removeAll()
-    heads.append(Move.noMessage)
-    headMarks[Int(Move.noMessage)] = listing
-
-    var nodeCount = 0
-    diagrams.forEachMessage(in: set) { [headMarks, heads, listing] message, isHead in
-      nodeCount &+= 1
-      guard isHead && headMarks[Int(message)] != listing else { return }
-      headMarks[Int(message)] = listing
-      heads.append(message)
-    }
-    work &+= 1 &+ nodeCount / 4
-  }
-
-  private func learnHeads(in core: Int, _ set: Diagram) {
+  /// Surveys a set, and learns the steps for those of its messages that are new in the core.
+  private func learnSteps(from core: Int, _ set: Diagram) {
+    survey.take(of: set)
     visit &+= 1
     for move in moves(of: core) { learnedMarks[Int(move.message)] = visit }
 
     added.removeAll()
-    for head in heads.elements where learnedMarks[Int(head)] != visit {
+    // The steps without a message come first, because they show which observed sets an action chooses from.
+    for position in -1..<survey.heads.count {
+      let head = position < 0 ? Move.noMessage : survey.heads[position]
+      guard learnedMarks[Int(head)] != visit else { continue }
       let count = added.count
       learnActions(in: core, receiving: head, set)
       if added.count == count { added.append(Move(target: Move.nothing, effect: 0, message: head, action: 0)) }
@@ -290,12 +306,10 @@ final class SetSteps {
   private func learnActions(in core: Int, receiving head: UInt16, _ set: Diagram) {
     let message = head == Move.noMessage ? nil : head
     let facts = message.map { messages.facts[Int($0)] }
-    let situation = Situation(core: core, message: message, among: set)
+    let situation = Situation(core: core, message: message, among: set, isSurveyed: true)
 
-    for (index, action) in parts.actions.enumerated() where action.network == facts.map({ Int($0.network) }) {
-      if action.hidesNetwork {
-        return learner.giveUp(because: .action(index), "receives in a role's program")
-      } else if action.choosesMessage && facts?.order == .fifo {
+    for (index, action) in parts.actions.enumerated() where mayReceive(index, from: facts.map { Int($0.network) }) {
+      if action.choosesMessage && facts?.order == .fifo {
         return learner.giveUp(because: .action(index), "chooses among the messages of a FIFO network")
       } else if action.isLoss, let known = knownLoss(index, in: core) {
         added.append(Move(target: known.target, effect: known.effect, message: head, action: known.action))
@@ -304,6 +318,15 @@ final class SetSteps {
         learnEachInstance(of: index, situation)
       }
     }
+  }
+
+  @inline(__always)
+  private func mayReceive(_ action: Int, from network: Int?) -> Bool {
+    parts.actions[action].network == network || network.map { chosenSets[action] &>> $0 & 1 == 1 } ?? false
+  }
+
+  private func noteChosenSets(of action: Int) {
+    if parts.actions[action].listsChoices { chosenSets[action] |= learner.views?.listedSets ?? 0 }
   }
 
   /// An action that only loses messages treats all of them alike.
@@ -317,6 +340,7 @@ final class SetSteps {
     guard learner.learn(SealedRunner.Job(index: action), situation), !learner.hasConditions,
       learner.status == .holds
     else { return false }
+    noteChosenSets(of: action)
     learner.offerSteps(of: action, situation)
     addLearnedMoves(of: action, receiving: situation.message)
     return true
@@ -325,6 +349,9 @@ final class SetSteps {
   /// Instances that ask different questions would multiply the variants of a common branch.
   private func learnEachInstance(of action: Int, _ situation: Situation) {
     let count = learner.instanceCount(of: action, situation)
+    noteChosenSets(of: action)
+    // An evaluation error may have cut the listing short.
+    if count == nil && learner.views != nil && parts.actions[action].listsChoices { chosenSets[action] = .max }
     for instance in count.map({ 0..<$0 }) ?? -1..<0 {
       for property in -1..<parts.stepProperties.count {
         var branch = Branch(instance: Int32(instance), property: Int32(property))

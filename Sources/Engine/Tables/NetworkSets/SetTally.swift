@@ -14,6 +14,8 @@ final class SetTally {
   private let sets: ReachedSets
   private let covers: UnsafeMutableBufferPointer<StepCover>
   private let heads: HeadCounts
+  /// Whether `heads` are those of the current core.
+  private var hasHeadCounts: Bool = false
   private var cores: Range<Int>
 
   init(_ model: SetModel, _ sets: ReachedSets) {
@@ -40,7 +42,7 @@ final class SetTally {
   func advance() {
     let core = cores.removeFirst()
     let set = sets[core].explored
-    heads.count(in: set)
+    hasHeadCounts = false
     model.steps.forEachStep(from: core, set, where: { !countQuickly($0, in: set) }) { step in
       guard case .leads(let target, let effect) = step.result else { return }
       taken[step.action] = taken[step.action].saturatingSum(diagrams[step.others].count)
@@ -60,11 +62,12 @@ final class SetTally {
 
   /// Counts an unconditional step without building the set of its states, unless more has to be known about them.
   private func countQuickly(_ move: SetSteps.Move, in set: Diagram) -> Bool {
-    let message = move.message == SetSteps.Move.noMessage ? nil : move.message
+    let message = model.steps.isCertain(move) ? nil : move.received
     guard model.plainStatus(of: CompiledParts.constraint, in: Int(move.target)) == .holds,
-      !model.effects.mayOverflow(set, under: model.effects[move.effect, receiving: message])
+      !model.effects.mayOverflow(set, under: model.effects[move.effect, receiving: move.received])
     else { return false }
 
+    if message != nil && !exchange(&hasHeadCounts, with: true) { heads.count(in: set) }
     let action = Int(move.action)
     taken[action] = taken[action].saturatingSum(message.map { heads[$0] } ?? diagrams[set].count)
     covers[action].addUnconditionalStep(receiving: message)

@@ -6,6 +6,8 @@ import DistCheckRuntime
 /// The sweep goes through the cores again and again. It first closes the set of a core under the steps
 /// that stay in that core, and only then passes the set on. Closed sets have far smaller diagrams than the sets of one
 /// depth have, as in saturation (Ciardo, Lüttgen, Siminiceanu 2001).
+///
+/// A core gets its states in many small parts, so the properties are checked only when it has its turn.
 final class Sweep: SetPass {
   private struct Core: BitwiseCopyable {
     /// A bit for each network under whose losses the core's set is kept closed, and for each that has been tested.
@@ -61,6 +63,7 @@ final class Sweep: SetPass {
       takeSteps(within: core)
     }
 
+    guard !judge.hasFinalFinding else { return }
     let set = unexplored(in: core, besides: before)
     model.steps.forEachStep(from: core, set, where: { $0.target != core }) { step in
       guard case .leads(let target, let effect) = step.result else {
@@ -81,11 +84,15 @@ final class Sweep: SetPass {
     let facts = diagrams.messages.facts
     func isWanted(_ move: SetSteps.Move) -> Bool {
       guard move.target == core else { return false }
-      guard model.effects.onlyTakes(move.effect) else { return true }
+      guard model.effects.onlyTakes(move.effect) else { return !model.steps.changesNoList(move) }
       return move.message != SetSteps.Move.noMessage && lossy &>> facts[Int(move.message)].network & 1 == 0
     }
 
     let set = unexplored(in: core, besides: sets[core].explored)
+    model.survey.take(of: set)
+    _ = judge.admit(set, to: core, depth: 0)
+    guard !judge.hasFinalFinding else { return }
+
     sets[core].explored = sets[core].reached
     model.steps.forEachStep(from: core, lossy != 0 ? sets[core].reached : set, where: isWanted) { step in
       guard case .leads(let target, let effect) = step.result else {
@@ -109,15 +116,15 @@ final class Sweep: SetPass {
 
   private func add(_ set: Diagram, to core: Int, isClosed: Bool) -> Bool {
     let lossy = isClosed ? 0 : cores[core].lossyNetworks
-    if judge.isSettled(core) {
-      return sets.add(diagrams.closingUnderLoss(in: lossy, judge.admit(set, to: core, depth: 0)), to: core)
+    if model.plainStatus(of: CompiledParts.constraint, in: core) == .holds {
+      return sets.add(diagrams.closingUnderLoss(in: lossy, set), to: core)
     }
 
-    let inside = judge.admit(diagrams.subtracting(sets[core].reached, from: set), to: core, depth: 0)
+    let inside = judge.constrain(diagrams.subtracting(sets[core].reached, from: set), to: core)
     guard sets.add(inside, to: core) else { return false }
     let afterLosses = diagrams.subtracting(sets[core].reached, from: diagrams.closingUnderLoss(in: lossy, inside))
     if model.lists(of: afterLosses, satisfying: CompiledParts.constraint, in: core) == afterLosses {
-      sets.add(judge.admit(afterLosses, to: core, depth: 0), to: core)
+      sets.add(afterLosses, to: core)
     } else {
       // The constraint interrupts some sequences of losses, so they have to be taken one by one.
       cores[core] = Core(lossyNetworks: 0, testedNetworks: lossyNetworks)

@@ -26,13 +26,17 @@ final class Variants {
   private let words: FlatList<UInt32> = FlatList()
   private let diagrams: Diagrams
   private let filters: MessageFilters
+  private let survey: MessageSurvey
   private let learner: SetLearner
 
-  init(_ diagrams: Diagrams, _ filters: MessageFilters, _ learner: SetLearner, maxBytes: Int) throws(OutOfMemory) {
+  init(_ diagrams: Diagrams, _ filters: MessageFilters, _ survey: MessageSurvey, _ learner: SetLearner, maxBytes: Int)
+    throws(OutOfMemory)
+  {
     sequences = try SequenceNumbers(maxBytes: maxBytes)
     variants = try PagedList(maxBytes: maxBytes)
     self.diagrams = diagrams
     self.filters = filters
+    self.survey = survey
     self.learner = learner
 
     // All chains share the variants that have only a status.
@@ -52,19 +56,19 @@ final class Variants {
   var byteCount: Int { variants.byteCount + sequences.byteCount }
   var isNearlyFull: Bool { variants.isNearlyFull || sequences.isNearlyFull }
 
-  /// Divides a set by the result of a job, and learns the variants that are missing.
+  /// Divides the lists of a situation by the result of a job, and learns the variants that are missing.
   ///
   /// - Parameter body: Gets a part of the set, and its result in the form of `SetLearner.result`.
   func partition(
-    _ others: Diagram, by job: SealedRunner.Job, in core: Int, receiving message: UInt16?,
-    _ chain: UnsafeMutablePointer<Chain>, _ body: (Diagram, UnsafeMutableBufferPointer<UInt32>) -> Void
+    _ whole: Situation, by job: SealedRunner.Job, _ chain: UnsafeMutablePointer<Chain>,
+    _ body: (Diagram, UnsafeMutableBufferPointer<UInt32>) -> Void
   ) {
-    var rest = others
+    var rest = whole.others(diagrams)
     func take(_ variant: UInt32) -> Bool {
       work &+= 1
-      let part = lists(of: rest, meeting: variants[variant].conditions)
+      let part = lists(of: rest, meeting: variants[variant].conditions, surveyedAs: whole.isSurveyed ? whole : nil)
       guard !part.isEmpty else { return false }
-      rest = diagrams.subtracting(part, from: rest)
+      rest = part == rest ? .empty : diagrams.subtracting(part, from: rest)
       body(part, sequences[variants[variant].result])
       return true
     }
@@ -74,7 +78,9 @@ final class Variants {
       _ = take(variant)
       variant = variants[variant].older
     }
-    while !rest.isEmpty, case let situation = Situation(core: core, message: message, others: rest),
+    while !rest.isEmpty,
+      case let situation = Situation(
+        core: whole.core, message: whole.message, others: rest, isSurveyed: whole.isSurveyed),
       learner.learn(job, situation)
     {
       if !job.isPredicate { learner.offerSteps(of: job.index, situation) }
@@ -94,10 +100,20 @@ final class Variants {
     }
   }
 
-  func lists(of set: Diagram, meeting conditions: UInt32) -> Diagram {
+  /// - Parameter situation: The surveyed situation that the lists belong to, if there is one.
+  func lists(of set: Diagram, meeting conditions: UInt32, surveyedAs situation: Situation? = nil) -> Diagram {
     let words = sequences[conditions]
+    // A bit for each of the first conditions that all lists are known to meet.
+    var met: UInt64 = 0
+    for index in stride(from: 0, to: situation == nil ? 0 : words.count, by: 2) {
+      let counts = survey.counts(of: filters[words[index]], without: situation?.message)
+      let range = Self.range(words[index + 1])
+      guard range.overlaps(counts) else { return .empty }
+      if counts.clamped(to: range) == counts { met |= 1 << (index / 2) }
+    }
+
     var set = set
-    for index in stride(from: 0, to: words.count, by: 2) where !set.isEmpty {
+    for index in stride(from: 0, to: words.count, by: 2) where !set.isEmpty && met >> (index / 2) & 1 == 0 {
       let filter = filters[words[index]]
       let range = Self.range(words[index + 1])
       if range == 0...0 && filters.hasNoKnownMessage(filter) { continue }

@@ -19,7 +19,7 @@ final class FairCycleSearch {
   }
 
   let candidates: DiagramArray
-  /// Whether the rules have had to look at the lists of some component, because its graph alone allows a cycle.
+  /// Whether rule 4 has been needed for some component.
   private(set) var hasUsedFixpoint: Bool = false
 
   private let product: SetProduct
@@ -83,10 +83,12 @@ final class FairCycleSearch {
     return nil
   }
 
+  /// - Parameter whole: The component to which rule 1 was applied last.
   private func find(in whole: consuming SetComponent) throws(SetHalt) -> SetComponent? {
     var open = [whole]
+    var isBalanced = true
     while var component = open.popLast() {
-      dropUnbalancedEdges(of: &component)
+      if !exchange(&isBalanced, with: false) { dropUnbalancedEdges(of: &component) }
       try workspace.pause()
       guard hasAllMarks(component) else { continue }
       if let parts = component.parts {

@@ -62,6 +62,12 @@ final class TemporalAtoms {
     predicates.append(
       CompiledParts.Predicate(
         holds: Closure(of: retained[retained.count - 1].holds), part: .property(property),
-        receives: stepBit == 0 && actions.contains { system.network(of: system.actions[$0]) != nil }))
+        receives: stepBit == 0 && actions.contains { system.mayTakeMessage(system.actions[$0]) }))
+  }
+}
+
+extension TransitionSystem {
+  fileprivate func mayTakeMessage(_ action: ActionTable) -> Bool {
+    source(ofMessagesFor: action) != nil || action.listsChoices && !reductions.observedSets.isEmpty
   }
 }

@@ -26,8 +26,10 @@ struct CompiledParts {
     let network: Int?
     /// Whether the action may choose a message that is not the oldest of its link, as an eavesdropper does.
     let choosesMessage: Bool
-    /// Whether the action receives from a network that it does not name, as a role's `Receive` does.
-    let hidesNetwork: Bool
+    /// Whether the action has an `each:` parameter over a Swift collection, which may be an observed set.
+    let listsChoices: Bool
+    /// Whether an ordinal has the same arguments in every state.
+    let hasFixedArguments: Bool
     /// A crash does not count as a step in the deadlock check.
     let isCrash: Bool
     /// Whether the action does nothing but lose a message.
@@ -75,9 +77,9 @@ struct CompiledParts {
         if let takes = action.takesMessage { takesMessage = Closure(ofInstance: takes) }
         return Action(
           expand: Closure(of: action.expand), instanceCount: Closure(ofCount: action.instanceCount),
-          takesMessage: takesMessage, network: system.network(of: action), choosesMessage: action.choiceOffset != nil,
-          hidesNetwork: action.takesMessage != nil && system.network(of: action) == nil, isCrash: action.isCrash,
-          isLoss: action.lossOffset != nil)
+          takesMessage: takesMessage, network: system.source(ofMessagesFor: action),
+          choosesMessage: action.choiceOffset != nil || action.listingOffset != nil, listsChoices: action.listsChoices,
+          hasFixedArguments: action.hasFixedArguments, isCrash: action.isCrash, isLoss: action.lossOffset != nil)
       })
 
     let fixed = [
@@ -150,6 +152,7 @@ struct CompiledParts {
           lastPart.pointee = property.part
           if evaluating({ property.holds.call(state.word, UnsafeRawPointer(successor).word) }) & 1 == 0 { return false }
         }
+        lastPart.pointee = .action(action)
         unusedBytes.clear(successor)
         guard body(successor, Int(batch.ordinals[index])) else { return false }
       }

@@ -1,3 +1,4 @@
+internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
@@ -64,6 +65,12 @@ struct ContentCoder {
   func forEachMessage(in state: UnsafeRawPointer, _ body: (UInt16) -> Void) -> Bool {
     for network in messages.networks.indices {
       let site = messages.networks[network]
+      if site.isSet {
+        guard forEachMessage(inSet: state.load(fromByteOffset: site.start, as: UInt64.self), of: network, body) else {
+          return false
+        }
+        continue
+      }
       let transport = state.load(fromByteOffset: site.transport, as: UInt8.self)
       for index in 0..<Int(state.loadUnaligned(fromByteOffset: site.count, as: UInt16.self)) {
         let message = state + (site.elements &+ index &* site.messageStride)
@@ -75,7 +82,36 @@ struct ContentCoder {
     return true
   }
 
+  /// The same for a pooled value of an observed set.
+  func forEachMessage(inSet number: UInt64, of network: Int, _ body: (UInt16) -> Void) -> Bool {
+    var hasNumbers = true
+    PooledContent(number: number)?.forEachElement(ofStride: messages.networks[network].messageStride) { image, _ in
+      if let message = message(withImage: image, inSet: network) { body(message) } else { hasNumbers = false }
+    }
+    return hasNumbers
+  }
+
+  func message(withImage image: UnsafeRawPointer, inSet network: Int) -> UInt16? {
+    messages.writeRecord(of: image, in: network, transport: MessageNumbers.Order.growing.rawValue, to: record)
+    return numbers.message(of: record)
+  }
+
   // MARK: To states
+
+  /// Adds the set of some messages to the pool, and returns its number. Messages of other networks are left out.
+  func number(ofSet all: some Collection<UInt16>, of network: Int) -> UInt64 {
+    let stride = messages.networks[network].messageStride
+    return withUnsafeTemporaryAllocation(byteCount: all.count * stride + 8, alignment: 16) { buffer in
+      let images = buffer.baseAddress.unsafelyUnwrapped
+      var count = 0
+      for message in all where messages.facts[Int(message)].network == network {
+        (images + count * stride).copyMemory(from: messages.bytes(of: message), byteCount: stride)
+        count += 1
+      }
+      ce_sort_elements(images, count, stride)
+      return count == 0 ? 0 : PooledContent(elements: images, count: count, stride: stride).number
+    }
+  }
 
   /// Writes a state with empty networks.
   func write(core: Int, to state: UnsafeMutablePointer<UInt64>) {
@@ -85,6 +121,13 @@ struct ContentCoder {
 
   func write(_ content: Content, to state: UnsafeMutablePointer<UInt64>) {
     write(core: content.core, to: state)
+    // A state has either sets or networks.
+    guard !messages.networks[0].isSet else {
+      for (network, site) in messages.networks.enumerated() {
+        state[site.start / 8] = number(ofSet: content.list.messages, of: network)
+      }
+      return
+    }
 
     // An insertion sort is stable, so the messages of a link stay in their order.
     var count = 0

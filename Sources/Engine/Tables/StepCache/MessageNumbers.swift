@@ -27,7 +27,8 @@ struct MessageNumbers {
     let hash: UInt64
   }
 
-  /// The offsets and sizes of one network, in bytes.
+  /// The offsets and sizes of one network, in bytes. An observed set counts as a growing network, of which only the
+  /// start is in the state.
   struct Network {
     let start: Int
     let elements: Int
@@ -37,7 +38,10 @@ struct MessageNumbers {
     let messageStride: Int
     let capacity: Int
     let significantBits: UnsafeMutableBufferPointer<UInt64>
-    unowned(unsafe) let links: Layout.Links
+    /// Nil for an observed set.
+    unowned(unsafe) let links: Layout.Links?
+
+    var isSet: Bool { links == nil }
   }
 
   let networks: UnsafeMutableBufferPointer<Network>
@@ -51,9 +55,10 @@ struct MessageNumbers {
   private let memory: ScratchMemory
 
   /// The layout must outlive the result.
-  init(_ layout: Layout, capacity: Int) throws(OutOfMemory) {
+  init(_ layout: Layout, observing sets: [Layout.SetSite], capacity: Int) throws(OutOfMemory) {
     let sites = layout.networks
-    recordWords = 1 + sites.reduce(1) { max($0, $1.list.element.words) }
+    let elements = sets.map { $0.type.element()! }
+    recordWords = 1 + (sites.map(\.list.element) + elements).reduce(1) { max($0, $1.words) }
     records = .filled(with: try ValueTable(bits: Array(repeating: .max, count: recordWords), capacity: capacity))
 
     let memory = ScratchMemory()
@@ -61,15 +66,21 @@ struct MessageNumbers {
     facts = memory.allocate(capacity)
     links = memory.allocate(capacity)
     queues = FlatList()
-    networks = memory.copy(
-      of: sites.map { site in
-        let start = site.bytes.lowerBound
-        return Network(
-          start: start, elements: start + site.list.elementsOffset, count: start + site.list.countOffset,
-          transport: site.transport, messageSize: site.list.element.size, messageStride: site.list.element.stride,
-          capacity: site.list.capacity, significantBits: memory.copy(of: Packing.significantBits(site.list.element)),
-          links: site.list.links!)
-      })
+    let declared = sites.map { site in
+      let start = site.bytes.lowerBound
+      return Network(
+        start: start, elements: start + site.list.elementsOffset, count: start + site.list.countOffset,
+        transport: site.transport, messageSize: site.list.element.size, messageStride: site.list.element.stride,
+        capacity: site.list.capacity, significantBits: memory.copy(of: Packing.significantBits(site.list.element)),
+        links: site.list.links!)
+    }
+    let observed = zip(sets, elements).map { site, element in
+      Network(
+        start: site.offset, elements: -1, count: -1, transport: -1, messageSize: element.size,
+        messageStride: element.stride, capacity: capacity + 1,
+        significantBits: memory.copy(of: Packing.significantBits(element)), links: nil)
+    }
+    networks = memory.copy(of: declared + observed)
   }
 
   func deallocate() {
@@ -101,7 +112,7 @@ struct MessageNumbers {
 
   /// The argument for `add`. This runs the specification's code, so the caller must not hold a lock.
   func link(of record: UnsafePointer<UInt64>) -> Int {
-    record[0] >> 8 == Order.fifo.rawValue ? networks[Int(record[0] & 255)].links.link(record + 1) : 0
+    record[0] >> 8 == Order.fifo.rawValue ? networks[Int(record[0] & 255)].links!.link(record + 1) : 0
   }
 
   /// Adds the message only if it is new. Returns nil if there is no room for it.
@@ -117,7 +128,7 @@ struct MessageNumbers {
     if order == .fifo {
       let known = queues.elements.first {
         facts[Int($0)].network == network
-          && site.links.compare(bytes(of: $0), on: links[Int($0)], record + 1, on: link) == 0
+          && site.links!.compare(bytes(of: $0), on: links[Int($0)], record + 1, on: link) == 0
       }
       if let known { queue = known } else { queues.append(number) }
     }
@@ -140,7 +151,7 @@ struct MessageNumbers {
 
     let site = networks[Int(first.network)]
     if first.order == .fifo {
-      return site.links.compare(bytes(of: left), on: links[Int(left)], bytes(of: right), on: links[Int(right)]) < 0
+      return site.links!.compare(bytes(of: left), on: links[Int(left)], bytes(of: right), on: links[Int(right)]) < 0
     }
     // This is the order of `precedesInContainers`.
     return site.messageSize > 8

@@ -194,7 +194,7 @@ final class RememberedSteps {
   private func addActions(receiving message: UInt16?, to row: inout Row) -> Bool {
     let facts = message.map { coder.messages.facts[Int($0)] }
     for (index, action) in parts.actions.enumerated() where action.network == facts.map({ Int($0.network) }) {
-      if action.hidesNetwork || action.choosesMessage && facts?.order == .fifo {
+      if action.choosesMessage && facts?.order == .fifo {
         row.direct |= Self.bit(of: index)
       } else if !add(SealedRunner.Job(index: index), to: &row) {
         return false
@@ -264,7 +264,7 @@ final class RememberedSteps {
     switch runner.run(job) {
     case .done: return true
     case .failed: return nil
-    case .needsWholeState, .violation:
+    case .needsWholeState, .returnsMessage, .violation:
       count.pointee += 1
       return false
     }

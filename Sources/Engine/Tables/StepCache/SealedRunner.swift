@@ -42,6 +42,7 @@ struct NetworkAnswer {
 /// valid in every state with the same core, the same received message and the same recorded results.
 ///
 /// For network sets, `NetworkQueries` gives and records the answers instead, and also allows predicates over messages.
+/// If the state has observed sets in the place of networks, `SetViews` stand for them.
 final class SealedRunner {
   /// Some instances of an action, or a predicate.
   struct Job {
@@ -60,6 +61,8 @@ final class SealedRunner {
     case violation
     /// The result depends on the other messages in some other way.
     case needsWholeState
+    /// The step has received a message of a FIFO network, and has put it back.
+    case returnsMessage
     /// The specification has an evaluation error, or a value could not get a number.
     case failed
   }
@@ -78,7 +81,9 @@ final class SealedRunner {
   private let coder: ContentCoder
   private let sample: StepSample
   private let queries: NetworkQueries?
+  private let views: SetViews?
   private let labeller: StepLabeller?
+  private let reservoirs: ReservoirMemo = ReservoirMemo()
   private let source: UnsafeMutablePointer<UInt64>
   private let record: UnsafeMutablePointer<UInt64>
   private let batch: SuccessorBatch
@@ -89,8 +94,9 @@ final class SealedRunner {
 
   init(
     _ parts: CompiledParts, _ coder: ContentCoder, _ sample: StepSample, _ queries: NetworkQueries? = nil,
-    labeller: StepLabeller? = nil, in memory: ScratchMemory
+    views: SetViews? = nil, labeller: StepLabeller? = nil, in memory: ScratchMemory
   ) {
+    self.views = views
     self.queries = queries
     self.labeller = labeller
     self.parts = parts
@@ -106,6 +112,7 @@ final class SealedRunner {
     sent.deallocate()
     answers.deallocate()
     labels.deallocate()
+    reservoirs.deallocate()
   }
 
   /// Prepares to run code in a state. The state's list must stay in place until the last `run`.
@@ -118,6 +125,7 @@ final class SealedRunner {
   func begin(core: Int, receiving message: UInt16?) {
     received = message
     coder.write(core: core, to: source)
+    if let views { return views.seal(source) }
     if let message { coder.append(message, to: source) }
 
     let bytes = UnsafeMutableRawPointer(source).assumingMemoryBound(to: UInt8.self)
@@ -178,6 +186,7 @@ final class SealedRunner {
 
   @inline(__always)
   private func answering(_ body: () -> Void) {
+    if let views { return views.answering(body) }
     ce_answer_network_queries(Unmanaged.passUnretained(self).toOpaque()) { context, transport, message, shown in
       Unmanaged<SealedRunner>.fromOpaque(context!)._withUnsafeGuaranteedRef { $0.answer(transport, message, shown) }
     }
@@ -232,6 +241,38 @@ final class SealedRunner {
   }
 
   private func addStep(to successor: UnsafeMutablePointer<UInt64>, ordinal: Int) -> Outcome {
+    let firstSent = sent.count
+    var takesMessage = false
+    if let views {
+      takesMessage = views.noteChanges(in: successor, addingSentTo: sent)
+    } else if case let outcome = noteMessages(in: successor, ordinal: ordinal, &takesMessage), outcome != .done {
+      return outcome
+    }
+    guard let target = coder.numbers.core(of: successor) else { return .failed }
+
+    if let labeller, job.checks.includesStep {
+      labels.append(
+        labeller.label(of: Path.Choice(action: job.index, ordinal: ordinal), received, source, successor, parts))
+    }
+    steps.append(
+      RememberedStep(
+        target: UInt32(target), action: UInt16(job.index), reservoir: reservoir(ofInstance: ordinal),
+        takesMessage: takesMessage, firstSent: UInt32(firstSent), sentCount: UInt32(sent.count - firstSent)))
+    return .done
+  }
+
+  private func reservoir(ofInstance ordinal: Int) -> UInt16 {
+    func find() -> UInt16 { UInt16(sample.reservoir(ofAction: job.index, ordinal: ordinal, in: source)) }
+    // The step cache's sample must not depend on which thread has met an instance first.
+    let isFixed = parts.actions[job.index].hasFixedArguments || received != nil && queries != nil
+    guard isFixed && sample.tellsInstancesApart[job.index] else { return find() }
+    return reservoirs.reservoir(ofAction: job.index, ordinal: ordinal, receiving: received, find)
+  }
+
+  /// Adds the messages that a successor's sealed networks show to `sent`.
+  private func noteMessages(in successor: UnsafeMutablePointer<UInt64>, ordinal: Int, _ takesMessage: inout Bool)
+    -> Outcome
+  {
     // A network without its seal has been replaced as a whole.
     let bytes = UnsafeMutableRawPointer(successor).assumingMemoryBound(to: UInt8.self)
     for (number, site) in coder.messages.networks.enumerated() where network(sealedAs: bytes[site.transport]) != number
@@ -248,27 +289,14 @@ final class SealedRunner {
       mayStay = !parts.takesMessage(action: job.index, ordinal: ordinal, in: source)
     }
 
-    let firstSent = sent.count
-    var takesMessage = received != nil
+    takesMessage = received != nil
     var isBack = false
     let hasNumbers = coder.forEachMessage(in: successor) { message in
       if !mayStay && message == received { isBack = true }
       if mayStay && takesMessage && message == received { takesMessage = false } else { sent.append(message) }
     }
     // The step has either sent the message again, or restored a copy of the network that has it at the head of its link.
-    if isBack && !isRemoved { return .needsWholeState }
-    guard hasNumbers, let target = coder.numbers.core(of: successor) else { return .failed }
-
-    if let labeller, job.checks.includesStep {
-      labels.append(
-        labeller.label(of: Path.Choice(action: job.index, ordinal: ordinal), received, source, successor, parts))
-    }
-    steps.append(
-      RememberedStep(
-        target: UInt32(target), action: UInt16(job.index),
-        reservoir: UInt16(sample.reservoir(ofAction: job.index, ordinal: ordinal, in: source)),
-        takesMessage: takesMessage, firstSent: UInt32(firstSent),
-        sentCount: UInt32(sent.count - firstSent)))
-    return .done
+    if isBack && !isRemoved { return .returnsMessage }
+    return hasNumbers ? .done : .failed
   }
 }

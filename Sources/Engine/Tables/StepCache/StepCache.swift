@@ -67,15 +67,18 @@ final class ContentNumbers {
   private let listLock: Mutex<Void> = Mutex(())
   private let hasFailed: Atomic<Bool> = Atomic(false)
 
-  init(_ layout: Layout, maxValues: Int, maxMessages: Int = Int(UInt16.max)) throws(OutOfMemory) {
+  init(_ layout: Layout, observing sets: [Layout.SetSite] = [], maxValues: Int, maxMessages: Int = Int(UInt16.max))
+    throws(OutOfMemory)
+  {
     var coreBits = Packing.significantBits(layout)
     coreBits.withUnsafeMutableBytes { bytes in
       for network in layout.networks { for byte in network.bytes { bytes[byte] = 0 } }
+      for set in sets { bytes.storeBytes(of: 0, toByteOffset: set.offset, as: UInt64.self) }
     }
 
     let cores = try ValueTable(bits: coreBits, capacity: min(maxValues, 1 << StepCache.numberBits))
     let lists = try? ListNumbers()
-    let messages = try? MessageNumbers(layout, capacity: min(maxValues, maxMessages))
+    let messages = try? MessageNumbers(layout, observing: sets, capacity: min(maxValues, maxMessages))
     guard let lists, let messages else {
       cores.deallocate()
       lists?.deallocate()

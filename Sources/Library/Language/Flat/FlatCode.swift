@@ -119,6 +119,7 @@ extension TransitionSystem {
     system.isWithinConstraint = flat.isWithinConstraint
     system.mayStop = flat.mayStop
     system.poolUsage = flat.poolUsage
+    system.reductions.observedSets = (flat.ownLayout ?? flat.layout).setsOfMessages
     for (index, action) in flat.actions.enumerated() {
       system.actions[index].expand = action.expand
       system.actions[index].bare = action.bare
@@ -137,7 +138,8 @@ extension ActionTable {
   /// Another initialiser of `Action` may have been chosen for a flat collection.
   fileprivate func numbersInstances(like other: ActionTable) -> Bool {
     listsChoices == other.listsChoices && networkOffset == other.networkOffset && choiceOffset == other.choiceOffset
-      && identity.parameterCount == other.identity.parameterCount && fairness == other.fairness && fault == other.fault
+      && listingOffset == other.listingOffset && identity.parameterCount == other.identity.parameterCount
+      && fairness == other.fairness && fault == other.fault
   }
 }
 

@@ -20,6 +20,8 @@ final class FlatCoder: ValueCoder {
     super.init(storage, storage.form)
   }
 
+  var hasSmallKeys: Bool { storage.sizeOfSmallKey != nil }
+
   override func elementType(tag: UInt64) -> Any.Type? { storage.elementType }
 
   override func didPrepare() {
@@ -68,6 +70,7 @@ struct FlatCodec {
         number(ofMask: (handle ^ Self.maskFlag) &>> Self.maskShift)
       }
     }
+    if let observed = ObservedSet(handle: handle) { return observed.pooledNumber }
     let contents = UnsafePointer<ce_flat>(bitPattern: UInt(handle)).unsafelyUnwrapped
     let origin = UnsafeRawPointer(contents.pointee.origin)?.assumingMemoryBound(to: Decoded.self)
     if let origin, contents.pointee.origin == contents, contents.pointee.lifetime != CE_FOR_EVER {
@@ -155,7 +158,8 @@ struct FlatCodec {
   /// The handle for a field of a state. It lasts until the thread begins another evaluation.
   @inline(__always)
   func handle(forField number: UInt64, _ cache: ValueCache) -> UInt64 {
-    cache.flat.pointee.fields.value(for: number, owner: UnsafeRawPointer(element.address).word) {
+    if isSet, let observed = ObservedSet(number: number) { return observed.handle }
+    return cache.flat.pointee.fields.value(for: number, owner: UnsafeRawPointer(element.address).word) {
       guard let content = PooledContent(number: number) else {
         specificationFailure("the state refers to a value that does not exist")
       }
@@ -191,19 +195,10 @@ struct FlatCodec {
       guard let entries else { return element.borrow(image, into: value, cache) }
 
       Self.places(of: decoded)[position] = entries[index]
-      value.copyMemory(from: element.hasPooledFields ? decodedElement(entries[index], cache) : image, byteCount: stride)
+      let source = element.hasPooledFields ? element.flatValue(ofEntry: entries[index], cache) : image
+      value.copyMemory(from: source, byteCount: stride)
     }
     return UnsafeRawPointer(memory).word
-  }
-
-  @inline(__always)
-  private func decodedElement(_ entry: ce_place, _ cache: ValueCache) -> UnsafeRawPointer {
-    let address = cache.flat.pointee.elements.value(for: UInt64(entry), owner: UnsafeRawPointer(element.address).word) {
-      let value = cache.allocate((element.stride + 15) & ~15)
-      element.borrow(ce_entry_bytes(entry), into: value, cache)
-      return UnsafeRawPointer(value).word
-    }
-    return UnsafeRawPointer(bitPattern: UInt(address)).unsafelyUnwrapped
   }
 
   @inline(__always)
@@ -224,6 +219,27 @@ struct FlatCodec {
   }
 }
 
+extension ImageCodec {
+  /// Decodes an element that is an entry of the pool. The value lasts until the cache is emptied.
+  @inline(__always)
+  func flatValue(ofEntry entry: ce_place, _ cache: ValueCache) -> UnsafeRawPointer {
+    let known = cache.flat.pointee.elements.value(for: UInt64(entry), owner: UnsafeRawPointer(address).word) {
+      let value = cache.allocate((stride + 15) & ~15)
+      borrow(ce_entry_bytes(entry), into: value, cache)
+      return UnsafeRawPointer(value).word
+    }
+    return UnsafeRawPointer(bitPattern: UInt(known)).unsafelyUnwrapped
+  }
+}
+
 extension Layout {
   var holdsFlatCollections: Bool { pooledTypes.contains { ValueCoder.of($0.type) is FlatCoder } }
+
+  /// The flat sets that may hold messages. A set of integers or identities is rather a part of some node's state, and
+  /// so is any set beside a `Network`.
+  var setsOfMessages: [SetSite] {
+    guard networks.isEmpty else { return [] }
+    let observable = sets.filter { (ValueCoder.of($0.type) as? FlatCoder)?.hasSmallKeys == false }
+    return Array(observable.prefix(NetworkSite.sealLimit))
+  }
 }

@@ -45,7 +45,8 @@ enum FlatOrders {
   /// repeating the whole action. Returns the record so far, or nil if the whole action is repeated anyway.
   @inlinable @inline(__always)
   static func beginPart(if isFlat: Bool) -> ce_order? {
-    guard isFlat, case let outer = current.pointee, outer.round == 0, !outer.isSeen else { return nil }
+    // Comparing the results of a part would ask for all elements of an observed set.
+    guard isFlat, !ce_has_views(), case let outer = current.pointee, outer.round == 0, !outer.isSeen else { return nil }
     current.pointee.walks = 0
     current.pointee.largest = 0
     current.pointee.dictionary = nil

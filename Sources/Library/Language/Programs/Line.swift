@@ -156,7 +156,7 @@ public func Receive<State, Identity, Locals, let capacity: Int, Message>(
         isEnabled: { s, k in
           let process = k % Identity.count
           guard Process.isAt(step, process, in: s),
-            let message = network.of(s).pointee.choice(at: network.of(s).pointee.receipt(k / Identity.count).index),
+            let message = network.of(s).pointee.receivable(at: network.of(s).pointee.receipt(k / Identity.count).index),
             receiver < 0
               || withMemory(of: message, { Int(UnsafeRawPointer($0).load(fromByteOffset: receiver, as: UInt8.self)) })
                 == process

@@ -152,9 +152,11 @@ extension Action {
     when isEnabled: @escaping (borrowing State, A.Element, Elements.Element) -> Bool = { _, _, _ in true },
     then effect: @escaping (inout State, A.Element, Elements.Element) -> Void
   ) {
+    let choices = ChoicePath(path)
     self.init(
-      name, for: a, each: { s, _ in s[keyPath: path] }, fairness: fairness, fault: fault, file: file, line: line,
+      name, for: a, each: { s, _ in choices.elements(in: s) }, fairness: fairness, fault: fault, file: file, line: line,
       when: isEnabled, then: effect)
+    table.listingOffset = choices.networkOffset
   }
 
   /// An action with two parameters. The first ranges over a finite type, and the second over a collection in the state.

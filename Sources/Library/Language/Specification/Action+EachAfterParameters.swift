@@ -186,9 +186,12 @@ extension Action {
     },
     then effect: @escaping (inout State, A.Element, B.Element, Elements.Element) -> Void
   ) {
+    let choices = ChoicePath(path)
     self.init(
-      name, for: a, b, each: { s, _, _ in s[keyPath: path] }, fairness: fairness, fault: fault, file: file, line: line,
+      name, for: a, b, each: { s, _, _ in choices.elements(in: s) }, fairness: fairness, fault: fault, file: file,
+      line: line,
       when: isEnabled, then: effect)
+    table.listingOffset = choices.networkOffset
   }
 
   /// An action with parameters that range over two finite types and a collection in the state.
@@ -240,9 +243,11 @@ extension Action {
     },
     then effect: @escaping (inout State, A.Element, B.Element, C.Element, Elements.Element) -> Void
   ) {
+    let choices = ChoicePath(path)
     self.init(
-      name, for: a, b, c, each: { s, _, _, _ in s[keyPath: path] }, fairness: fairness, fault: fault, file: file,
+      name, for: a, b, c, each: { s, _, _, _ in choices.elements(in: s) }, fairness: fairness, fault: fault, file: file,
       line: line, when: isEnabled, then: effect)
+    table.listingOffset = choices.networkOffset
   }
 
   /// An action with parameters that range over three finite types and a collection in the state.

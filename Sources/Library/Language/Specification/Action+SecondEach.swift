@@ -121,9 +121,12 @@ extension Action {
     when isEnabled: @escaping (borrowing State, A.Element, First.Element, Second.Element) -> Bool,
     then effect: @escaping (inout State, A.Element, First.Element, Second.Element) -> Void
   ) {
+    let choices = ChoicePath(first)
     self.init(
-      name, for: a, each: { s, _ in s[keyPath: first] }, each: second, fairness: fairness, fault: fault, file: file,
+      name, for: a, each: { s, _ in choices.elements(in: s) }, each: second, fairness: fairness, fault: fault,
+      file: file,
       line: line, when: isEnabled, then: effect)
+    table.listingOffset = choices.networkOffset
   }
 
   /// An action without a guard, and with the parameters of the initialiser that also takes `when:`.

@@ -6,7 +6,9 @@ extension InstanceLoop {
   /// of that collection. The owner is the least significant digit of the ordinal, and the element's rank by content is
   /// the other digit.
   ///
-  /// - Parameter describing: Turns the chosen element into the parameters that reports show.
+  /// - Parameters:
+  ///   - describing: Turns the chosen element into the parameters that reports show.
+  ///   - observed: Narrows the collection, unless `elements` has done that for a part of it.
   @inlinable
   static func choosing<Elements: Sequence>(
     _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?, owners: Int,
@@ -14,6 +16,7 @@ extension InstanceLoop {
     describing: (@escaping (UnsafeRawPointer, Int) -> Elements.Element?) -> [ChosenParameter] = {
       [ChosenParameter($0)]
     },
+    observed: ObservedChoices = ObservedChoices(of: Elements.self),
     elements: @escaping (UnsafePointer<State>, _ owner: Int) -> Elements,
     isEnabled: @escaping (UnsafePointer<State>, _ owner: Int, Elements.Element) -> Bool,
     effect: @escaping (UnsafeMutablePointer<State>, UnsafePointer<State>, _ owner: Int, Elements.Element) -> Void
@@ -22,14 +25,17 @@ extension InstanceLoop {
     let isCollection = Elements.self is any Collection.Type && !(Elements.self is any Choosable.Type)
     let isFlat = FlatOrders.isFlat(Elements.self)
     let lookup = ElementLookup()
+    func collection(_ source: UnsafeRawPointer, _ owner: Int) -> Elements? {
+      observed.among { elements(source.assumingMemoryBound(to: State.self), owner) }
+    }
     func choices(_ source: UnsafeRawPointer, _ owner: Int) -> [Elements.Element] {
-      let all = elements(source.assumingMemoryBound(to: State.self), owner)
+      guard let all = collection(source, owner) else { return [] }
       return lookup.isActive ? lookup.choices(among: all, list) : sortedByContent(list(all))
     }
     func count(_ all: [[Elements.Element]]) -> Int { instances(owners, all.reduce(0) { max($0, $1.count) }) }
     let chosen = describing { source, k in
       guard isCollection, !lookup.isActive else { return choices(source, k % owners).dropFirst(k / owners).first }
-      return element(ofRank: k / owners, among: elements(source.assumingMemoryBound(to: State.self), k % owners))
+      return collection(source, k % owners).flatMap { element(ofRank: k / owners, among: $0) }
     }
 
     var table = ActionTable(
@@ -37,7 +43,7 @@ extension InstanceLoop {
       instanceCount: { source in count((0..<owners).map { choices(source, $0) }) },
       expand: { source, buffer, first, limit in
         if isCollection && first == 0 && limit == .max && buffer.pointee.room > 0 {
-          return exploreAll(source, buffer, owners: owners, isFlat: isFlat, elements, isEnabled, effect)
+          return exploreAll(source, buffer, owners: owners, isFlat: isFlat, observed, elements, isEnabled, effect)
         }
         // One instance needs only its owner's collection. A few others are listed too, so that the first instance
         // reports their evaluation errors, as stored replay tokens expect.
@@ -60,7 +66,7 @@ extension InstanceLoop {
   @inlinable @inline(__always)
   static func exploreAll<Elements: Sequence>(
     _ source: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, owners: Int, isFlat: Bool,
-    _ elements: (UnsafePointer<State>, _ owner: Int) -> Elements,
+    _ observed: ObservedChoices, _ elements: (UnsafePointer<State>, _ owner: Int) -> Elements,
     _ isEnabled: (UnsafePointer<State>, _ owner: Int, Elements.Element) -> Bool,
     _ effect: (UnsafeMutablePointer<State>, UnsafePointer<State>, _ owner: Int, Elements.Element) -> Void
   ) -> Int {
@@ -70,7 +76,7 @@ extension InstanceLoop {
     var enabled: [Elements.Element] = []
     for owner in 0..<owners {
       let outer = FlatOrders.beginPart(if: isFlat)
-      let all = elements(state, owner)
+      guard let all = observed.among({ elements(state, owner) }) else { continue }
       FlatOrders.endPart(of: outer) {
         FlatOrders.excuse(sortedImages(of: all)) { sortedImages(of: elements(state, owner)) }
       }

@@ -72,16 +72,17 @@ extension InstanceLoop {
     let owner = owners.values
     let listFirst = choiceLister(for: First.self)
     let listSecond = choiceLister(for: Second.self)
+    let observed = ObservedChoices(of: First.self)
 
     return choosing(
       name, file, line, fairness, fault, owners: owners.count, owners.parameters,
       describing: { (pair: @escaping (UnsafeRawPointer, Int) -> Pair?) in
         [ChosenParameter { pair($0, $1)?.0 }, ChosenParameter { pair($0, $1)?.1 }]
-      },
+      }, observed: ObservedChoices(),
       elements: { s, index -> [Pair] in
         let values = owner(index)
         var pairs: [Pair] = []
-        for x in listFirst(first(s, values)) {
+        for x in observed.among({ first(s, values) }).map(listFirst) ?? [] {
           for y in listSecond(second(s, values, x)) { pairs.append((x, y)) }
         }
         return pairs
@@ -102,6 +103,7 @@ extension InstanceLoop {
     let listFirst = choiceLister(for: First.self)
     let listSecond = choiceLister(for: Second.self)
     let listThird = choiceLister(for: Third.self)
+    let observed = ObservedChoices(of: First.self)
 
     return choosing(
       name, file, line, fairness, fault, owners: 1, [],
@@ -110,10 +112,10 @@ extension InstanceLoop {
           ChosenParameter { triple($0, $1)?.0 }, ChosenParameter { triple($0, $1)?.1 },
           ChosenParameter { triple($0, $1)?.2 },
         ]
-      },
+      }, observed: ObservedChoices(),
       elements: { s, _ -> [Triple] in
         var triples: [Triple] = []
-        for x in listFirst(first(s)) {
+        for x in observed.among({ first(s) }).map(listFirst) ?? [] {
           for y in listSecond(second(s, x)) {
             for z in listThird(third(s, x, y)) { triples.append((x, y, z)) }
           }

@@ -188,6 +188,13 @@ public struct Network<let capacity: Int, Message: NetworkMessage> {
 
   @inlinable
   func deliverable(at index: Int) -> Message? { isDeliverable(at: index) ? elements[index] : nil }
+
+  /// The same for a role's `Receive`.
+  @inlinable
+  func receivable(at index: Int) -> Message? {
+    markedTransport.allowReceiving()
+    return deliverable(at: index)
+  }
 }
 
 /// A ``Network`` for which you need not choose a capacity.

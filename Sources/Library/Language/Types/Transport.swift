@@ -85,6 +85,10 @@ struct MarkedTransport: BitwiseCopyable {
   @inlinable
   func allowLooking() { if isSealed { raiseSignal(.networkRead) } }
 
+  /// Raises a `Signal` if `--reduce` has sealed the network. A search that numbers its seals shows the received message.
+  @inlinable
+  func allowReceiving() { if raw & 240 == 16 { raiseSignal(.networkRead) } }
+
   /// Traps if `--reduce` has sealed the network, because choosing a message with `each:` counts as inspecting it.
   /// `--any-messages` treats that choice as receiving the message, and allows it.
   @inlinable

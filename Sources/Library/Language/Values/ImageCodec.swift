@@ -255,6 +255,10 @@ package struct ImageCodec {
       {
         if cache.isCareful { _ = cache.number(of: field, site.coder, isInState: true) }
         number = origin.image.loadUnaligned(fromByteOffset: site.offset, as: UInt64.self)
+      } else if origin != nil, site.coder.pointee.isFlat, let set = ObservedSet(handle: field.load(as: UInt64.self)),
+        set.belongs(toFieldAt: site.offset)
+      {
+        number = set.view.word
       } else {
         number = cache.number(of: field, site.coder, isInState: origin != nil)
       }

@@ -143,6 +143,8 @@ package final class TextRecorder: Recorder {
         + report.remarks(style), indent: 4)
     if options.showsPlan {
       say((report.finalPlan.lines + [report.facts.rewriting?.text].compactMap(\.self)).map(style.dim), indent: 4)
+    } else if let note = report.noteOnMissingNetworkSets {
+      say([style.dim(note)], indent: 4)
     }
     for quantity in report.quantities { showSchedules(of: quantity, context) }
 

@@ -1,0 +1,42 @@
+import DistCheckKernel
+
+/// Estimates the time of an explicit search from its counters, in the unit of the sets' work. A clock would make the
+/// choice between the two searches differ from run to run.
+struct ExplicitCosts {
+  /// The times of exploring a state, of trying an action in it, and of taking a step.
+  private typealias Costs = (state: Double, action: Double, step: Double)
+
+  private let search: Costs
+  /// The liveness check takes all steps again. Nil if there is none.
+  private let check: Costs?
+  private let actionCount: Double
+  private let runsAllCode: Bool
+
+  init(_ system: TransitionSystem, checksProgress: Bool) {
+    let hasStepCache = system.suitsStepCache
+    runsAllCode = !system.reductions.observedSets.isEmpty
+    actionCount = Double(system.actions.count)
+    // A search of bounded types has the transition cache.
+    search = runsAllCode ? (10, 4, 25) : hasStepCache ? (6, 0, 2) : (1, 0, 0.25)
+    // The check cannot use the step cache, and the transition cache often does not pay for a model with a network.
+    check = !checksProgress ? nil : runsAllCode ? search : hasStepCache ? (0, 8, 2) : (0, 4, 1)
+  }
+
+  private func work(_ costs: Costs, _ counters: SearchCounters) -> Double {
+    (costs.state + costs.action * actionCount) * Double(counters.exploredStates)
+      + costs.step * Double(counters.generatedStates)
+  }
+
+  func work(ofSearch counters: SearchCounters) -> Double { work(search, counters) }
+
+  /// The same, together with the liveness check of those states.
+  func wholeWork(_ counters: SearchCounters) -> Double {
+    work(search, counters) + (check.map { work($0, counters) } ?? 0)
+  }
+
+  /// Whether the search is so large that the sets are worth trying. A small search stays explicit even if its states are
+  /// expensive, because it then has its depth in the report.
+  func exceeds(_ leastWork: Int, _ counters: SearchCounters) -> Bool {
+    work(runsAllCode ? (6, 0, 2) : search, counters) >= Double(leastWork)
+  }
+}
