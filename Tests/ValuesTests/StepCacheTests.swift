@@ -156,14 +156,14 @@ import Testing
     static var models: Models { [] }
   }
 
-  @Test func rolesAndReflectionSeeTheWholeNetwork() throws {
+  @Test func reflectionSeesTheWholeNetworkButARoleNeedNot() throws {
     let results = try [TableThresholds.never, TableThresholds(rows: .max)].map { thresholds in
       var options = SearchOptions(threads: 1)
       options.tables = thresholds
       return Checker(try Listener().lowered(), options: options).check()
     }
     #expect(results[0].holds && results[1].comparableParts == results[0].comparableParts)
-    #expect(results[1].facts.stepCache?.direct.count == 2)
+    #expect(results[1].facts.stepCache?.direct == ["Describe"])
   }
 
   @Test func aWrongStepIsNoticed() throws {

@@ -56,6 +56,9 @@ typedef enum {
   /// These two end the evaluation: `==` does not compare the bytes of some messages, or a predicate has thrown an error.
   CE_VIEW_REFUSE_EQUALITY,
   CE_VIEW_REFUSE_ERROR,
+  /// Gets the position of a choice whose guard is true. Returns whether that is all that the search wants to
+  /// know, so that the effect must not run. The view is 0.
+  CE_VIEW_SCREEN,
 } ce_view_call;
 
 typedef ptrdiff_t (*ce_view_answer)(const void *context, ce_view_call call, ptrdiff_t view, ptrdiff_t value);

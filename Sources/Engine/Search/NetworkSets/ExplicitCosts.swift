@@ -1,4 +1,5 @@
 import DistCheckKernel
+import DistCheckTables
 
 /// Estimates the time of an explicit search from its counters, in the unit of the sets' work. A clock would make the
 /// choice between the two searches differ from run to run.
@@ -11,9 +12,10 @@ struct ExplicitCosts {
   private let check: Costs?
   private let actionCount: Double
   private let runsAllCode: Bool
+  private let hasStepCache: Bool
 
   init(_ system: TransitionSystem, checksProgress: Bool) {
-    let hasStepCache = system.suitsStepCache
+    hasStepCache = system.suitsStepCache
     runsAllCode = !system.reductions.observedSets.isEmpty
     actionCount = Double(system.actions.count)
     // A search of bounded types has the transition cache.
@@ -32,6 +34,19 @@ struct ExplicitCosts {
   /// The same, together with the liveness check of those states.
   func wholeWork(_ counters: SearchCounters) -> Double {
     work(search, counters) + (check.map { work($0, counters) } ?? 0)
+  }
+
+  /// What the explicit search would need for the states that the sets have found.
+  func savedWork(by sets: NetworkSetSearch, _ counters: SearchCounters) -> Double {
+    let states = Double(sets.stateCount) + Double(sets.knownStateCount ?? 0) / 4
+    // The step cache cannot remember a predicate over messages, so it runs such code in every state.
+    let uncached = hasStepCache ? 15 * Double(sets.filteringPartCount) : 0
+    return states * (uncached + wholeWork(counters) / Double(max(1, counters.exploredStates)))
+  }
+
+  /// The work of the sets that the explicit search has too, because the step cache learns the same steps.
+  func sharedWork(with sets: NetworkSetSearch) -> Double {
+    hasStepCache && sets.work.earlier == 0 ? Double(sets.learningWork) : 0
   }
 
   /// Whether the search is so large that the sets are worth trying. A small search stays explicit even if its states are

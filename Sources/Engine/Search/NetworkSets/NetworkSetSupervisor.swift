@@ -34,8 +34,6 @@ final class NetworkSetSupervisor {
   private static var payingShare: Double { 1 / 2 }
   /// With temporal properties, the explicit search gets another level if that keeps it within this share of the work.
   private static var explicitShare: Double { 1 / 48 }
-  /// The work that the sets get in a resumed search before they have to share it, which is about ten seconds.
-  private static var headStart: Double { 3e8 }
   /// The sets look for a lasso whenever their work has grown by this factor, and spend this part of it on that.
   private static var lassoSearchFactor: Int { 4 }
   private static var lassoSearchPart: Int { 12 }
@@ -122,7 +120,7 @@ final class NetworkSetSupervisor {
   private func isTurnOfExplicitSearch(_ explicit: ExplicitSearch, after work: Int) -> Bool {
     guard options.use != .always else { return false }
     let done = costs.work(ofSearch: explicit.counters)
-    if let resumed = explicit.resumed { return done - costs.work(ofSearch: resumed) + Self.headStart < Double(work) }
+    if let resumed = explicit.resumed { return done - costs.work(ofSearch: resumed) < Double(work) }
 
     // The explicit search finds nothing sooner than the sets do, unless it looks for lassos.
     guard nextLassoSearch != .max, explicit.byteCount < setup.bounds.memory / 16 else { return false }
@@ -139,16 +137,10 @@ final class NetworkSetSupervisor {
     return search
   }
 
-  /// What the explicit search would need for the states of the sets.
-  private func savedWork(by search: NetworkSetSearch, after explicit: ExplicitSearch) -> Double {
-    let states = Double(search.stateCount) + Double(search.knownStateCount ?? 0) / 4
-    return states * costs.wholeWork(explicit.counters) / Double(max(1, explicit.counters.exploredStates))
-  }
-
   private func pays(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
     let explicitWork = costs.wholeWork(explicit.counters)
-    let savedWork = savedWork(by: search, after: explicit)
-    let work = Double(search.work.current)
+    let savedWork = costs.savedWork(by: search, explicit.counters)
+    let work = Double(search.work.current) - costs.sharedWork(with: search)
     let trial = min(max(Self.trialShares.lowerBound, savedWork / max(1, work) / 8), Self.trialShares.upperBound)
     // The first levels have few states for each core, so a pass by levels may use as much as the sweep before it.
     let allowance = Double(options.leastTrial) + trial * explicitWork + Double(search.work.earlier)
@@ -202,7 +194,7 @@ final class NetworkSetSupervisor {
   /// Returns false if the explicit search has to go on.
   private func checksLiveness(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {
     if needsPaths { search.keepWitnessPaths() }
-    let affordable = Double(options.leastExplanationWork) + 2 * savedWork(by: search, after: explicit)
+    let affordable = Double(options.leastExplanationWork) + 2 * costs.savedWork(by: search, explicit.counters)
     let maxWork = options.use == .always ? .max : Int(min(affordable, 1e18))
     let (round, halt) = runRound(on: search, maxWork: maxWork)
 

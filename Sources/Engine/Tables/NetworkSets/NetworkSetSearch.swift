@@ -181,6 +181,10 @@ package final class NetworkSetSearch {
 
   /// A repeatable measure of the time spent in the current pass, and before it. One unit takes a few dozen nanoseconds.
   package var work: (current: Int, earlier: Int) { (model.work - workBeforePass, workBeforePass) }
+  /// The part of all work so far that went into running the specification's code.
+  package var learningWork: Int { model.learningWork }
+  /// The number of actions and properties that pass a network a predicate.
+  package var filteringPartCount: Int { model.learner.filteringParts.count }
   /// Whether all states are known, so that the search will finish soon.
   package var isNearlyDone: Bool { tally != nil }
   /// Whether `SetLiveness` can look at the states that have been explored so far.

@@ -57,6 +57,8 @@ final class SetLearner {
   let result: FlatList<UInt32> = FlatList()
   private(set) var runCount: Int = 0
   private(set) var offerCount: Int = 0
+  /// The parts that have passed a network a predicate.
+  private(set) var filteringParts: [SpecificationPart] = []
   private(set) var obstacle: NetworkSetStatistics.Obstacle?
   /// The part that was being evaluated when the search was stopped, if any.
   private(set) var unfinished: SpecificationPart?
@@ -156,6 +158,19 @@ final class SetLearner {
     }
   }
 
+  /// Tries the guards of an action on some messages of observed sets, all in one run.
+  ///
+  /// - Returns: The messages that the action may choose, or nil if that run cannot tell.
+  func screen(_ messages: FlatList<UInt16>, for action: Int, _ situation: Situation) -> FlatList<UInt16>? {
+    guard let views, !diagrams.isAborted else { return nil }
+    load(situation)
+    queries.beginRun()
+    views.screened.append(messages.base, count: messages.count)
+    defer { views.screened.removeAll() }
+    let outcome = run(SealedRunner.Job(index: action))
+    return outcome == .done && !hasConditions && runner.steps.count == 0 ? views.passed : nil
+  }
+
   /// Returns nil if the number depends on the messages in flight.
   func instanceCount(of action: Int, _ situation: Situation) -> Int? {
     load(situation)
@@ -173,7 +188,7 @@ final class SetLearner {
     if coder.messages.count > maxCandidates { queries.usesFewCandidates = true }
     queries.begin(situation)
     guard loaded.core != situation.core || loaded.message != situation.message else { return }
-    runner.begin(core: situation.core, receiving: situation.message)
+    runner.begin(core: situation.core, receiving: situation.message, isLoaded: loaded.core == situation.core)
     loaded = situation
   }
 
@@ -219,6 +234,7 @@ final class SetLearner {
   /// `PredicateProbe` notices a change to a variable on the stack. A change on the heap has to show in the result.
   private func isFreeOfSideEffects(_ job: SealedRunner.Job) -> Bool {
     predicateRunCount += 1
+    if !filteringParts.contains(part(of: job)) { filteringParts.append(part(of: job)) }
     let isThorough = predicateRunCount <= 64 || predicateRunCount % 256 == 0
     let callCounts = 0..<(isThorough ? 1 + min(32, queries.mostCandidates) : 1)
     if callCounts.allSatisfy({ hasSameResult(job, callingPredicates: $0) }) { return true }

@@ -63,9 +63,12 @@ final class SetModel {
 
   /// A repeatable measure of the time spent so far.
   var work: Int {
-    diagrams.work + survey.work + steps.work + variants.work + Self.workPerRun * learner.runCount
+    diagrams.work + survey.work + steps.work + variants.work + learningWork
       + Self.workPerOffer * learner.offerCount + learner.queries.evaluationCount
   }
+
+  /// The part of `work` that went into running the specification's code.
+  var learningWork: Int { Self.workPerRun * learner.runCount }
 
   var bytesBesideDiagrams: Int {
     numbers.byteCount + filters.numbers.byteCount + effects.numbers.byteCount + variants.byteCount + steps.byteCount

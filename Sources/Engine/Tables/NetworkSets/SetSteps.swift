@@ -72,6 +72,11 @@ final class SetSteps {
 
   /// For each action, a bit for each observed set from which it has been able to choose.
   private let chosenSets: UnsafeMutablePointer<UInt8>
+  /// For each action, whether its guard has needed more than the chosen message.
+  private let isUnscreenable: UnsafeMutablePointer<Bool>
+  private let newHeads: FlatList<UInt16> = FlatList()
+  /// For each of `newHeads` and each action, whether the action cannot choose that message.
+  private let isScreenedOut: FlatList<Bool> = FlatList()
   private let learnedMarks: UnsafeMutablePointer<Int>
   private var visit: Int = 0
 
@@ -104,6 +109,7 @@ final class SetSteps {
     parts = learner.parts
     messages = diagrams.messages
     isSplit = .filled(with: false, count: parts.actions.count)
+    isUnscreenable = .filled(with: false, count: parts.actions.count)
     chosenSets = .filled(with: 0, count: parts.actions.count)
     learnedMarks = calloc(1 << 16, MemoryLayout<Int>.size)!.bindMemory(to: Int.self, capacity: 1 << 16)
   }
@@ -115,6 +121,9 @@ final class SetSteps {
     added.deallocate()
     isSplit.deallocate()
     chosenSets.deallocate()
+    isUnscreenable.deallocate()
+    newHeads.deallocate()
+    isScreenedOut.deallocate()
     free(learnedMarks)
   }
 
@@ -286,12 +295,15 @@ final class SetSteps {
 
     added.removeAll()
     // The steps without a message come first, because they show which observed sets an action chooses from.
-    for position in -1..<survey.heads.count {
-      let head = position < 0 ? Move.noMessage : survey.heads[position]
-      guard learnedMarks[Int(head)] != visit else { continue }
-      let count = added.count
-      learnActions(in: core, receiving: head, set)
-      if added.count == count { added.append(Move(target: Move.nothing, effect: 0, message: head, action: 0)) }
+    if learnedMarks[Int(Move.noMessage)] != visit {
+      learnActions(in: core, receiving: Move.noMessage, set) { _ in true }
+    }
+
+    newHeads.removeAll()
+    for head in survey.heads.elements where learnedMarks[Int(head)] != visit { newHeads.append(head) }
+    screenNewHeads(in: core, set)
+    for (position, head) in newHeads.elements.enumerated() {
+      learnActions(in: core, receiving: head, set) { !isScreenedOut[position &* parts.actions.count &+ $0] }
     }
     guard added.count > 0 else { return }
 
@@ -303,12 +315,39 @@ final class SetSteps {
     moveCount += added.count
   }
 
-  private func learnActions(in core: Int, receiving head: UInt16, _ set: Diagram) {
+  /// A guard rejects most messages, and one run can find out which.
+  private func screenNewHeads(in core: Int, _ set: Diagram) {
+    isScreenedOut.removeAll()
+    isScreenedOut.append(repeating: false, count: newHeads.count &* parts.actions.count)
+    guard newHeads.count > 1 else { return }
+
+    let situation = Situation(core: core, message: nil, among: set, isSurveyed: true)
+    for action in parts.actions.indices where chosenSets[action] != 0 && !isUnscreenable[action] {
+      guard let passed = learner.screen(newHeads, for: action, situation) else {
+        isUnscreenable[action] = true
+        continue
+      }
+      for (position, head) in newHeads.elements.enumerated() {
+        isScreenedOut[position &* parts.actions.count &+ action] = !passed.elements.contains(head)
+      }
+    }
+  }
+
+  @inline(__always)
+  private func learnActions(
+    in core: Int, receiving head: UInt16, _ set: Diagram, where isTried: (_ action: Int) -> Bool
+  ) {
+    let count = added.count
+    defer {
+      if added.count == count { added.append(Move(target: Move.nothing, effect: 0, message: head, action: 0)) }
+    }
+
     let message = head == Move.noMessage ? nil : head
     let facts = message.map { messages.facts[Int($0)] }
     let situation = Situation(core: core, message: message, among: set, isSurveyed: true)
 
-    for (index, action) in parts.actions.enumerated() where mayReceive(index, from: facts.map { Int($0.network) }) {
+    for (index, action) in parts.actions.enumerated()
+    where isTried(index) && mayReceive(index, from: facts.map { Int($0.network) }) {
       if action.choosesMessage && facts?.order == .fifo {
         return learner.giveUp(because: .action(index), "chooses among the messages of a FIFO network")
       } else if action.isLoss, let known = knownLoss(index, in: core) {

@@ -26,6 +26,10 @@ final class SetViews {
   /// A bit for each set whose messages the last run may choose.
   private(set) var listedSets: UInt8 = 0
 
+  /// Unless this is empty, a run only tries the guards of an action on all these messages, and lists those that pass.
+  let screened: FlatList<UInt16> = FlatList()
+  let passed: FlatList<UInt16> = FlatList()
+
   private let queries: NetworkQueries
   private let coder: ContentCoder
   private let messages: MessageNumbers
@@ -36,6 +40,8 @@ final class SetViews {
   private let running: FlatList<Int> = FlatList()
   private var isListing: Bool = false
   private let listed: FlatList<UInt16> = FlatList()
+  /// The messages of the latest collection that a parameter chooses from.
+  private let chosen: FlatList<UInt16> = FlatList()
   /// The pool entry of each message.
   private let places: FlatList<ce_place> = FlatList()
   /// For each set, the number of messages that the specification has compared.
@@ -57,7 +63,7 @@ final class SetViews {
   deinit {
     views.deallocate()
     running.deallocate()
-    listed.deallocate()
+    for list in [screened, passed, listed, chosen] { list.deallocate() }
     places.deallocate()
   }
 
@@ -77,6 +83,7 @@ final class SetViews {
     isListing = false
     needsAllCandidates = false
     listedSets = 0
+    passed.removeAll()
     ce_answer_views(Unmanaged.passUnretained(self).toOpaque()) { context, call, view, value in
       Unmanaged<SetViews>.fromOpaque(context!)._withUnsafeGuaranteedRef { $0.answer(call, view, value) }
     }
@@ -137,6 +144,8 @@ final class SetViews {
 
   private var received: UInt16? { queries.situation.message }
 
+  private var isScreening: Bool { screened.count > 0 }
+
   private func received(from network: Int) -> UInt16? {
     received.flatMap { messages.facts[Int($0)].network == network ? $0 : nil }
   }
@@ -147,9 +156,13 @@ final class SetViews {
   }
 
   private func answer(_ call: ce_view_call, _ number: Int, _ value: Int) -> Int {
+    if call == CE_VIEW_SCREEN {
+      if isScreening { passed.append(chosen[value]) }
+      return isScreening ? 1 : 0
+    }
     guard number > 0 else {
       isListing = call == CE_VIEW_WILL_CHOOSE
-      return received == nil ? 1 : 0
+      return received == nil && !isScreening ? 1 : 0
     }
 
     let view = views[number - 1]
@@ -276,6 +289,13 @@ final class SetViews {
     if let received = received(in: view) { listed.append(received) }
   }
 
+  private func listScreenedMessages(in view: View) {
+    let hidden = filters[view.hidden]
+    for message in screened.elements where messages.facts[Int(message)].network == view.network {
+      if !hidden.contains(message) { listed.append(message) }
+    }
+  }
+
   /// Replaces `listed` with the other messages that a view may have, and records the condition that there are no more.
   private func listPossibleMessages(in view: View) {
     let network = view.network
@@ -314,6 +334,7 @@ final class SetViews {
     if isListing && listsPartially {
       listedSets |= 1 << view.network
       listed.removeAll()
+      listScreenedMessages(in: view)
     } else {
       requireWhole(view)
       listPossibleMessages(in: view)
@@ -350,8 +371,15 @@ final class SetViews {
     isListing = false
     listedSets |= 1 << view.network
     listed.removeAll()
-    if received == nil { filters[view.added].forEachListed(listed.append) }
-    if let received = received(in: view) { listed.append(received) }
+    if isScreening {
+      listScreenedMessages(in: view)
+      chosen.removeAll()
+      chosen.append(listed.base, count: listed.count)
+    } else if let received = received(in: view) {
+      listed.append(received)
+    } else if received == nil {
+      filters[view.added].forEachListed(listed.append)
+    }
     return Int(bitPattern: candidates())
   }
 

@@ -122,8 +122,11 @@ final class SealedRunner {
   }
 
   /// Prepares to run code whose `NetworkQueries` know the other messages.
-  func begin(core: Int, receiving message: UInt16?) {
+  ///
+  /// - Parameter isLoaded: Whether the last call had the same core.
+  func begin(core: Int, receiving message: UInt16?, isLoaded: Bool = false) {
     received = message
+    if isLoaded && views != nil { return }
     coder.write(core: core, to: source)
     if let views { return views.seal(source) }
     if let message { coder.append(message, to: source) }

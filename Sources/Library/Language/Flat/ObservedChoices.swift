@@ -34,6 +34,12 @@ struct ObservedChoices {
     return all
   }
 
+  /// Whether the search only wants to know that the guard of this choice is true.
+  @inlinable @inline(__always)
+  func isOnlyScreened(_ position: Int) -> Bool {
+    isInFlatCode && _slowPath(ce_has_views()) && ce_call_view(CE_VIEW_SCREEN, 0, position) != 0
+  }
+
   @usableFromInline @inline(never)
   func narrow(_ collection: UnsafeMutableRawPointer) -> Bool {
     guard let elementType, let set = ObservedSet(handle: collection.load(as: UInt64.self)) else {

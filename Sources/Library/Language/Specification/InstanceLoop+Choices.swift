@@ -85,7 +85,7 @@ extension InstanceLoop {
       var count = 0
       var iterator = FlatOrders.ignoringOrder(if: isFlat) { all.makeIterator() }
       while let choice = iterator.next() {
-        if isEnabled(state, owner, choice) {
+        if isEnabled(state, owner, choice) && !observed.isOnlyScreened(count) {
           if enabled.isEmpty {
             ordinals.reserveCapacity(8)
             enabled.reserveCapacity(8)
