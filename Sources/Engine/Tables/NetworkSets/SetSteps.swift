@@ -33,27 +33,11 @@ final class SetSteps {
     let message: UInt16
     let action: UInt16
 
-    fileprivate static var branch: UInt32 { .max }
-    fileprivate static var nothing: UInt32 { .max - 1 }
+    static var branch: UInt32 { .max }
+    static var nothing: UInt32 { .max - 1 }
     static var noMessage: UInt16 { .max }
 
     @inline(__always) var received: UInt16? { message == Self.noMessage ? nil : message }
-  }
-
-  /// An instance, or its check of one step property, whose result depends on other messages or is a finding.
-  private struct Branch {
-    /// The ordinal, or -1 for all instances.
-    let instance: Int32
-    /// The position in `CompiledParts.stepProperties`, or -1 for the step itself.
-    let property: Int32
-    var variants: Variants.Chain = Variants.Chain()
-
-    func job(of action: Int) -> SealedRunner.Job {
-      var job = SealedRunner.Job(index: action)
-      if instance >= 0 { job = SealedRunner.Job(index: action, first: Int(instance), limit: Int(instance) + 1) }
-      job.checks = property < 0 ? .none : .only(Int(property))
-      return job
-    }
   }
 
   private struct Row {
@@ -64,29 +48,14 @@ final class SetSteps {
   /// A measure of the time spent here, in the unit of `Diagrams.work`.
   private(set) var work: Int = 0
   private var rows: PagedList<Row>
-  private var branches: PagedList<Branch>
   private var moveCount: Int = 0
-  private let added: FlatList<Move> = FlatList()
-  /// For each action, whether its instances are learned one by one.
-  private let isSplit: UnsafeMutablePointer<Bool>
-
-  /// For each action, a bit for each observed set from which it has been able to choose.
-  private let chosenSets: UnsafeMutablePointer<UInt8>
-  /// For each action, whether its guard has needed more than the chosen message.
-  private let isUnscreenable: UnsafeMutablePointer<Bool>
-  private let newHeads: FlatList<UInt16> = FlatList()
-  /// For each of `newHeads` and each action, whether the action cannot choose that message.
-  private let isScreenedOut: FlatList<Bool> = FlatList()
-  private let learnedMarks: UnsafeMutablePointer<Int>
-  private var visit: Int = 0
 
   private let diagrams: Diagrams
   private let survey: MessageSurvey
   private let effects: Effects
   private let variants: Variants
-  private let learner: SetLearner
+  private let finder: MoveFinder
   private let parts: CompiledParts
-  private let messages: MessageNumbers
 
   init(
     _ diagrams: Diagrams, _ survey: MessageSurvey, _ effects: Effects, _ variants: Variants, _ learner: SetLearner,
@@ -94,41 +63,22 @@ final class SetSteps {
   )
     throws(OutOfMemory)
   {
-    let rows = try PagedList<Row>(maxBytes: maxBytes)
-    guard let branches = try? PagedList<Branch>(maxBytes: maxBytes) else {
-      rows.deallocate()
-      throw OutOfMemory()
-    }
-    self.rows = rows
-    self.branches = branches
+    finder = try MoveFinder(diagrams, survey, variants, learner, maxBytes: maxBytes)
+    rows = try PagedList(maxBytes: maxBytes)
     self.diagrams = diagrams
     self.survey = survey
     self.effects = effects
     self.variants = variants
-    self.learner = learner
     parts = learner.parts
-    messages = diagrams.messages
-    isSplit = .filled(with: false, count: parts.actions.count)
-    isUnscreenable = .filled(with: false, count: parts.actions.count)
-    chosenSets = .filled(with: 0, count: parts.actions.count)
-    learnedMarks = calloc(1 << 16, MemoryLayout<Int>.size)!.bindMemory(to: Int.self, capacity: 1 << 16)
   }
 
   deinit {
     for core in 0..<rows.count { free(rows[core].moves) }
     rows.deallocate()
-    branches.deallocate()
-    added.deallocate()
-    isSplit.deallocate()
-    chosenSets.deallocate()
-    isUnscreenable.deallocate()
-    newHeads.deallocate()
-    isScreenedOut.deallocate()
-    free(learnedMarks)
   }
 
-  var byteCount: Int { 2 * rows.byteCount + branches.byteCount + moveCount * MemoryLayout<Move>.stride }
-  var isNearlyFull: Bool { rows.isNearlyFull || branches.isNearlyFull }
+  var byteCount: Int { 2 * rows.byteCount + finder.branches.byteCount + moveCount * MemoryLayout<Move>.stride }
+  var isNearlyFull: Bool { rows.isNearlyFull || finder.branches.isNearlyFull }
 
   private func moves(of core: Int) -> UnsafeMutableBufferPointer<Move> {
     rows.grow(to: core &+ 1)
@@ -166,7 +116,7 @@ final class SetSteps {
         situation = Situation(core: core, message: move.received, others: others, isSurveyed: set() == survey.set)
       }
       if move.target == Move.branch {
-        take(branches.base + Int(move.effect), Int(move.action), situation, body)
+        take(finder.branches.base + Int(move.effect), Int(move.action), situation, body)
       } else {
         take(move, situation.message, situation.others(diagrams), isUnconditional: true, body)
       }
@@ -208,8 +158,8 @@ final class SetSteps {
         body(LearnedStep(move))
         continue
       }
-      guard branches[move.effect].property < 0 else { continue }
-      variants.forEach(in: branches[move.effect].variants) { conditions, result in
+      guard finder.branches[move.effect].property < 0 else { continue }
+      variants.forEach(in: finder.branches[move.effect].variants) { conditions, result in
         for index in stride(from: 1, to: result.count, by: 2) {
           let move = Move(target: result[index], effect: result[index + 1], message: move.message, action: move.action)
           body(LearnedStep(move, conditions: conditions))
@@ -261,7 +211,7 @@ final class SetSteps {
   }
 
   private func take(
-    _ branch: UnsafeMutablePointer<Branch>, _ action: Int, _ situation: Situation, _ body: (SetStep) -> Void
+    _ branch: UnsafeMutablePointer<MoveFinder.Branch>, _ action: Int, _ situation: Situation, _ body: (SetStep) -> Void
   ) {
     let message = situation.message
     let others = situation.others(diagrams)
@@ -290,21 +240,7 @@ final class SetSteps {
   /// Surveys a set, and learns the steps for those of its messages that are new in the core.
   private func learnSteps(from core: Int, _ set: Diagram) {
     survey.take(of: set)
-    visit &+= 1
-    for move in moves(of: core) { learnedMarks[Int(move.message)] = visit }
-
-    added.removeAll()
-    // The steps without a message come first, because they show which observed sets an action chooses from.
-    if learnedMarks[Int(Move.noMessage)] != visit {
-      learnActions(in: core, receiving: Move.noMessage, set) { _ in true }
-    }
-
-    newHeads.removeAll()
-    for head in survey.heads.elements where learnedMarks[Int(head)] != visit { newHeads.append(head) }
-    screenNewHeads(in: core, set)
-    for (position, head) in newHeads.elements.enumerated() {
-      learnActions(in: core, receiving: head, set) { !isScreenedOut[position &* parts.actions.count &+ $0] }
-    }
+    let added = finder.newMoves(from: core, set, besides: moves(of: core))
     guard added.count > 0 else { return }
 
     let count = rows[core].count
@@ -313,110 +249,5 @@ final class SetSteps {
     (moves + count).initialize(from: added.base, count: added.count)
     rows[core] = Row(moves: moves, count: count + added.count)
     moveCount += added.count
-  }
-
-  /// A guard rejects most messages, and one run can find out which.
-  private func screenNewHeads(in core: Int, _ set: Diagram) {
-    isScreenedOut.removeAll()
-    isScreenedOut.append(repeating: false, count: newHeads.count &* parts.actions.count)
-    guard newHeads.count > 1 else { return }
-
-    let situation = Situation(core: core, message: nil, among: set, isSurveyed: true)
-    for action in parts.actions.indices where chosenSets[action] != 0 && !isUnscreenable[action] {
-      guard let passed = learner.screen(newHeads, for: action, situation) else {
-        isUnscreenable[action] = true
-        continue
-      }
-      for (position, head) in newHeads.elements.enumerated() {
-        isScreenedOut[position &* parts.actions.count &+ action] = !passed.elements.contains(head)
-      }
-    }
-  }
-
-  @inline(__always)
-  private func learnActions(
-    in core: Int, receiving head: UInt16, _ set: Diagram, where isTried: (_ action: Int) -> Bool
-  ) {
-    let count = added.count
-    defer {
-      if added.count == count { added.append(Move(target: Move.nothing, effect: 0, message: head, action: 0)) }
-    }
-
-    let message = head == Move.noMessage ? nil : head
-    let facts = message.map { messages.facts[Int($0)] }
-    let situation = Situation(core: core, message: message, among: set, isSurveyed: true)
-
-    for (index, action) in parts.actions.enumerated()
-    where isTried(index) && mayReceive(index, from: facts.map { Int($0.network) }) {
-      if action.choosesMessage && facts?.order == .fifo {
-        return learner.giveUp(because: .action(index), "chooses among the messages of a FIFO network")
-      } else if action.isLoss, let known = knownLoss(index, in: core) {
-        added.append(Move(target: known.target, effect: known.effect, message: head, action: known.action))
-      } else if isSplit[index] || !learnAllInstances(of: index, situation) {
-        isSplit[index] = true
-        learnEachInstance(of: index, situation)
-      }
-    }
-  }
-
-  @inline(__always)
-  private func mayReceive(_ action: Int, from network: Int?) -> Bool {
-    parts.actions[action].network == network || network.map { chosenSets[action] &>> $0 & 1 == 1 } ?? false
-  }
-
-  private func noteChosenSets(of action: Int) {
-    if parts.actions[action].listsChoices { chosenSets[action] |= learner.views?.listedSets ?? 0 }
-  }
-
-  /// An action that only loses messages treats all of them alike.
-  private func knownLoss(_ action: Int, in core: Int) -> Move? {
-    func isLoss(_ move: Move) -> Bool { move.action == action && move.target < Move.nothing }
-    return isSplit[action] ? nil : moves(of: core).first(where: isLoss) ?? added.elements.first(where: isLoss)
-  }
-
-  /// Returns false if the result depends on other messages, or is a finding.
-  private func learnAllInstances(of action: Int, _ situation: Situation) -> Bool {
-    guard learner.learn(SealedRunner.Job(index: action), situation), !learner.hasConditions,
-      learner.status == .holds
-    else { return false }
-    noteChosenSets(of: action)
-    learner.offerSteps(of: action, situation)
-    addLearnedMoves(of: action, receiving: situation.message)
-    return true
-  }
-
-  /// Instances that ask different questions would multiply the variants of a common branch.
-  private func learnEachInstance(of action: Int, _ situation: Situation) {
-    let count = learner.instanceCount(of: action, situation)
-    noteChosenSets(of: action)
-    // An evaluation error may have cut the listing short.
-    if count == nil && learner.views != nil && parts.actions[action].listsChoices { chosenSets[action] = .max }
-    for instance in count.map({ 0..<$0 }) ?? -1..<0 {
-      for property in -1..<parts.stepProperties.count {
-        var branch = Branch(instance: Int32(instance), property: Int32(property))
-        guard learner.learn(branch.job(of: action), situation) else { return }
-        if property < 0 { learner.offerSteps(of: action, situation) }
-
-        if learner.hasConditions || learner.status != .holds {
-          variants.addLearned(to: &branch.variants)
-          added.append(
-            Move(
-              target: Move.branch, effect: branches.append(branch), message: situation.message ?? Move.noMessage,
-              action: UInt16(action)))
-        } else if property < 0 {
-          if learner.result.count == 1 { break }
-          addLearnedMoves(of: action, receiving: situation.message)
-        }
-      }
-    }
-  }
-
-  private func addLearnedMoves(of action: Int, receiving message: UInt16?) {
-    let result = learner.result
-    for index in stride(from: 1, to: result.count, by: 2) {
-      added.append(
-        Move(
-          target: result[index], effect: result[index + 1], message: message ?? Move.noMessage, action: UInt16(action)))
-    }
   }
 }
