@@ -35,9 +35,10 @@ extension Report {
 
   /// Why a long search had to do without network sets. Nil if nothing but their own speed has kept them out.
   var noteOnMissingNetworkSets: String? {
-    guard seconds >= 10, facts.networkSets?.obstacle != .slowness, let entry = facts.plan.entry(for: .networkSets)
-    else {
-      return nil
+    guard seconds >= 10, facts.networkSets?.obstacle != .slowness else { return nil }
+    guard let entry = facts.plan.entry(for: .networkSets) else {
+      // Without flat collections, the search cannot observe a `Set`.
+      return facts.rewriting.flatMap { $0.isUsed ? nil : $0.text }
     }
     return PlanEntry(.networkSets, reason: entry.reason ?? reasonAgainstNetworkSets).note
   }

@@ -19,7 +19,7 @@ struct ExplicitCosts {
     runsAllCode = !system.reductions.observedSets.isEmpty
     actionCount = Double(system.actions.count)
     // A search of bounded types has the transition cache.
-    search = runsAllCode ? (10, 4, 25) : hasStepCache ? (6, 0, 2) : (1, 0, 0.25)
+    search = runsAllCode ? (6, 3, 12) : hasStepCache ? (6, 0, 2) : (1, 0, 0.25)
     // The check cannot use the step cache, and the transition cache often does not pay for a model with a network.
     check = !checksProgress ? nil : runsAllCode ? search : hasStepCache ? (0, 8, 2) : (0, 4, 1)
   }

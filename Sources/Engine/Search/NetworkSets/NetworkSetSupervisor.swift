@@ -13,7 +13,7 @@ import DistCheckTables
 /// also look for lassos now and then, among the states that they have explored.
 ///
 /// A checkpoint does not have the sets. After one, the explicit search therefore gets half of the work, so that a series
-/// of short runs still comes to an end.
+/// of interrupted runs still comes to an end. It gets all of it if the time limit is no longer than the search has lasted.
 final class NetworkSetSupervisor {
   /// What the explicit search has done so far.
   struct ExplicitSearch {
@@ -72,8 +72,7 @@ final class NetworkSetSupervisor {
 
   /// The statistics for a result of the explicit search. Nil if the sets were never tried.
   var unusedStatistics: NetworkSetStatistics? {
-    let slow = search.map { _ in NetworkSetStatistics.Obstacle.slowness }
-    return (obstacle ?? slow).map { NetworkSetStatistics(obstacle: $0) }
+    (obstacle ?? search?.slowness).map { NetworkSetStatistics(obstacle: $0) }
   }
 
   private static var lackOfMemory: NetworkSetStatistics.Obstacle {
@@ -129,6 +128,13 @@ final class NetworkSetSupervisor {
   }
 
   private func begin(_ explicit: ExplicitSearch) -> NetworkSetSearch? {
+    if options.use != .always, let earlier = explicit.resumed?.elapsed, let limit = setup.bounds.timeout,
+      limit < earlier * 1.25
+    {
+      obstacle = NetworkSetStatistics.Obstacle(
+        reason: "they would start again, with no more time than before the checkpoint")
+      return nil
+    }
     search = try? NetworkSetSearch(
       setup.system, options, setup.bounds.extent, control, maxBytes: setup.bounds.memory,
       reachedGoals: explicit.reachedGoals, needsPaths: needsPaths,
@@ -152,9 +158,9 @@ final class NetworkSetSupervisor {
     case .running where control.pointee.isStopped, .stopped:
       let states = search.knownStateCount ?? search.stateCount
       if states > explicit.counters.storedStates || search.suspicion != nil || search.unfinished != nil { return true }
-      giveUp(.slowness)
+      giveUp(search.slowness)
     case .running:
-      if search.byteCount > setup.bounds.memory / 8 { giveUp(.slowness) }
+      if search.byteCount > setup.bounds.memory / 8 { giveUp(search.slowness) }
     case .finished:
       if let confirmed = Findings(confirming: search.findings, in: setup.system) {
         findings = confirmed

@@ -185,6 +185,13 @@ package final class NetworkSetSearch {
   package var learningWork: Int { model.learningWork }
   /// The number of actions and properties that pass a network a predicate.
   package var filteringPartCount: Int { model.learner.filteringParts.count }
+  /// Why the search may be slow. It names the part of the specification that is responsible for most runs, if one is.
+  package var slowness: NetworkSetStatistics.Obstacle {
+    guard let (part, _) = model.variants.repetitions.first(where: { 2 * $0.value > model.learner.runCount }) else {
+      return .slowness
+    }
+    return model.learner.obstacle(in: part, "has to run again for each combination of messages")
+  }
   /// Whether all states are known, so that the search will finish soon.
   package var isNearlyDone: Bool { tally != nil }
   /// Whether `SetLiveness` can look at the states that have been explored so far.

@@ -283,6 +283,11 @@ final class SetLearner {
   }
 
   func giveUp(because part: SpecificationPart, _ predicate: String, frames: [UInt64] = []) {
+    giveUp(obstacle(in: part, predicate, frames: frames))
+  }
+
+  func obstacle(in part: SpecificationPart, _ predicate: String, frames: [UInt64] = []) -> NetworkSetStatistics.Obstacle
+  {
     var obstacle = NetworkSetStatistics.Obstacle(reason: "\(part.name(in: system)) \(predicate)")
     obstacle.frames = frames
     switch part {
@@ -290,7 +295,7 @@ final class SetLearner {
     case .property(let property): obstacle.line = system.properties[property].location.line
     case .constraint, .mayStop: break
     }
-    giveUp(obstacle)
+    return obstacle
   }
 
   func giveUp(_ obstacle: NetworkSetStatistics.Obstacle) {

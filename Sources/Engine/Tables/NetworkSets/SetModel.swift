@@ -68,7 +68,7 @@ final class SetModel {
   }
 
   /// The part of `work` that went into running the specification's code.
-  var learningWork: Int { Self.workPerRun * learner.runCount }
+  var learningWork: Int { Self.workPerRun * learner.runCount + (learner.views?.work ?? 0) }
 
   var bytesBesideDiagrams: Int {
     numbers.byteCount + filters.numbers.byteCount + effects.numbers.byteCount + variants.byteCount + steps.byteCount

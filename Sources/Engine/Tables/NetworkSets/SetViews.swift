@@ -25,6 +25,8 @@ final class SetViews {
   private(set) var needsAllCandidates: Bool = false
   /// A bit for each set whose messages the last run may choose.
   private(set) var listedSets: UInt8 = 0
+  /// A measure of the time spent here and in the callers, in the unit of `Diagrams.work`.
+  private(set) var work: Int = 0
 
   /// Unless this is empty, a run only tries the guards of an action on all these messages, and lists those that pass.
   let screened: FlatList<UInt16> = FlatList()
@@ -108,6 +110,8 @@ final class SetViews {
   ///
   /// - Returns: Whether the step removes the received message.
   func noteChanges(in successor: UnsafePointer<UInt64>, addingSentTo sent: FlatList<UInt16>) -> Bool {
+    // Storing the successor takes as long as it does in the explicit search.
+    work &+= 12
     var takesMessage = false
     var removal: UInt32 = 0
     for (network, site) in messages.networks.enumerated() {
@@ -156,6 +160,7 @@ final class SetViews {
   }
 
   private func answer(_ call: ce_view_call, _ number: Int, _ value: Int) -> Int {
+    work &+= 1
     if call == CE_VIEW_SCREEN {
       if isScreening { passed.append(chosen[value]) }
       return isScreening ? 1 : 0
@@ -279,6 +284,7 @@ final class SetViews {
     _ = queries.answer(filters.takeUnlisted(in: view.network), isExact: false)
 
     listKnownMessages(of: view)
+    work &+= 10 &+ 2 &* listed.count
     return coder.number(ofSet: listed.elements, of: view.network)
   }
 
@@ -320,6 +326,7 @@ final class SetViews {
       places.append(PooledContent.entry(messages.bytes(of: message), stride: stride))
     }
 
+    work &+= listed.count / 2
     let memory: UnsafeMutableRawPointer = ce_allocate(32 &+ listed.count &* MemoryLayout<ce_candidate>.stride)
     let items = (memory + 32).assumingMemoryBound(to: ce_candidate.self)
     for (index, message) in listed.elements.enumerated() {

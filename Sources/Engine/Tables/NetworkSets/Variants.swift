@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckRuntime
 
 /// The results of evaluations that depend on the messages in flight. Each *variant* has one result, and the conditions
@@ -18,8 +19,10 @@ final class Variants {
     var older: UInt32
   }
 
-  /// The number of variants that have been tried on a set.
+  /// A measure of the time spent on trying and comparing variants, in the unit of `Diagrams.work`.
   private(set) var work: Int = 0
+  /// For each action and property, the runs for those sets that it has divided into many parts.
+  private(set) var repetitions: [SpecificationPart: Int] = [:]
   private var variants: PagedList<Variant>
   /// The results, and the conditions as pairs of a filter and a range.
   private let sequences: SequenceNumbers
@@ -73,6 +76,8 @@ final class Variants {
       return true
     }
 
+    var count = 0
+    defer { if count > 8 { repetitions[learner.part(of: job), default: 0] += count } }
     var variant = chain.pointee.newest
     while variant != 0 && !rest.isEmpty {
       _ = take(variant)
@@ -83,6 +88,7 @@ final class Variants {
         core: whole.core, message: whole.message, others: rest, isSurveyed: whole.isSurveyed),
       learner.learn(job, situation)
     {
+      count += 1
       if !job.isPredicate { learner.offerSteps(of: job.index, situation) }
       if !take(addLearned(to: &chain.pointee)) {
         learner.giveUp(because: learner.part(of: job), "has a result that does not fit its own state")
@@ -106,6 +112,7 @@ final class Variants {
     // A bit for each of the first conditions that all lists are known to meet.
     var met: UInt64 = 0
     for index in stride(from: 0, to: situation == nil ? 0 : words.count, by: 2) {
+      work &+= 1 &+ survey.present.count / 16
       let counts = survey.counts(of: filters[words[index]], without: situation?.message)
       let range = Self.range(words[index + 1])
       guard range.overlaps(counts) else { return .empty }
@@ -147,6 +154,7 @@ final class Variants {
 
     var variant = chain.newest
     while variant != 0 {
+      work &+= 1
       if variants[variant].result == result && widenWords(toInclude: sequences[variants[variant].conditions]) {
         variants[variant].conditions = sequences.number(of: words)
         return variant
