@@ -63,4 +63,15 @@ import Testing
     let reasons = observed.map { $0["networkSets"]["obstacle"]["reason"].string ?? "" }
     #expect(reasons[0].contains("== does not tell apart") && reasons[1].contains("throws an error"), "\(reasons)")
   }
+
+  /// One such predicate makes the process distrust all closures, so each model gets its own run.
+  @Test(arguments: ["captured", "chosen", "passed"])
+  func aPredicateThatCallsAClosureWithASideEffectGetsOnlyTheMembers(model: String) async throws {
+    let report = try await reports(of: [model], ["--network-sets", "always"])[0]
+
+    // Each of the 16 sets occurs before it is counted, and each but the empty one afterwards.
+    #expect(report["verdict"] == "holds" && report["distinctStates"] == .integer(31))
+    // The self-tests would notice so small a model too, but then the sets would give up.
+    #expect(report["networkSets"]["cores"].integer != nil && report["networkSets"]["obstacle"] == .null)
+  }
 }

@@ -269,46 +269,9 @@ extension CodeInstruction {
     guard opcode.hasSuffix("_addr"), case .local(let value) = function.root(of: operands[0]) else { return self }
     return function.definition(of: value) ?? self
   }
-
-  /// Whether a call gets a closure that changes something outside itself, so that the order of its calls can matter.
-  func getsImpureClosure(in reach: CodeReach) -> Bool {
-    guard signature.includes("@noescape") else { return false }
-    return arguments.contains { argument in
-      let closures = function.callee(argument).targets
-      // A closure that is passed on may be any of the user's.
-      let isPassedOn = closures.isEmpty && function.parameter(argument, has: "@callee_")
-      return reach.reached(from: isPassedOn ? reach.closuresPassedToOwnCode : closures).contains(
-        where: \.changesCaptures)
-    }
-  }
-}
-
-extension CodeFunction {
-  fileprivate var changesCaptures: Bool {
-    if calleeNames.contains(where: { $0.begins(with: "Chance.") || $0.begins(with: "Me.") && !$0.includes(".getter") })
-    {
-      return true
-    }
-    guard text.includes("begin_access [modify]") else { return false }
-    return instructions.contains { access in
-      guard access.opcode == "begin_access", access.text.begins(with: "[modify]") else { return false }
-      switch root(of: access.operands[0]) {
-      case .local: return false
-      case .parameter(let value): return parameter(value, has: "@closureCapture")
-      case .variable(let variable): return variable.kind != .global
-      case .unknown: return true
-      }
-    }
-  }
 }
 
 extension CodeReach {
-  fileprivate var closuresPassedToOwnCode: [CodeFunction] {
-    steps.flatMap(\.calls).filter { !$0.callee.isForeign }.flatMap { call in
-      call.arguments.flatMap { call.function.callee($0).targets }
-    }
-  }
-
   /// Whether a closure returns the values of an action's parameter.
   fileprivate func listsChoices(_ function: CodeFunction) -> Bool {
     let uses = entries.filter { $0.function == function }

@@ -214,3 +214,76 @@ struct Refused: Specification {
     Model("error", Refused(throwsErrors: true))
   }
 }
+
+/// The predicate of each of these counts its calls through another closure. So it must get no message that is absent.
+protocol Counting: Specification where State == CountingState {
+  func count(_ notes: Set<CountingState.Note>) -> Int
+}
+
+struct CountingState {
+  struct Note: Hashable { var number: Int }
+  var notes: Set<Note> = []
+  var total = 0
+}
+
+extension Counting {
+  var initial: Initial<State> { [State()] }
+  var actions: Actions<State> {
+    [
+      Action("Add", for: 0..<4) { s, number in if s.total == 0 { s.notes.insert(.init(number: number)) } },
+      Action("Count") { s in s.total = count(s.notes) },
+    ]
+  }
+  var properties: Properties<State> { [Always("counted") { s in s.total == 0 || s.total == s.notes.count }] }
+  func mayStop(_ s: State) -> Bool { true }
+}
+
+struct Captured: Specification, Counting {
+  typealias State = CountingState
+
+  func count(_ notes: Set<State.Note>) -> Int {
+    var calls = 0
+    let tick = { calls += 1 }
+    _ = notes.filter { _ in
+      tick()
+      return true
+    }
+    return calls
+  }
+  static var models: Models { Model("captured", Captured()) }
+}
+
+struct Chosen: Specification, Counting {
+  typealias State = CountingState
+
+  func count(_ notes: Set<State.Note>) -> Int {
+    var calls = 0
+    var test: (State.Note) -> Bool = { _ in true }
+    if !notes.isEmpty {
+      test = { _ in
+        calls += 1
+        return true
+      }
+    }
+    _ = notes.allSatisfy(test)
+    return calls
+  }
+  static var models: Models { Model("chosen", Chosen()) }
+}
+
+struct Passed: Specification, Counting {
+  typealias State = CountingState
+
+  func visit(_ notes: Set<State.Note>, _ body: () -> Void) {
+    _ = notes.allSatisfy { _ in
+      body()
+      return true
+    }
+  }
+  func count(_ notes: Set<State.Note>) -> Int {
+    var calls = 0
+    visit(notes) { calls += 1 }
+    return calls
+  }
+  static var models: Models { Model("passed", Passed()) }
+}
