@@ -111,6 +111,7 @@ struct RicartAgrawala<let nodes: Int>: Specification {
     Model("a message is lost", RicartAgrawala<2>(transport: .unordered.losing)).faults([.loss: 1]).expects(.deadlocks)
     Model("nodes take their time", RicartAgrawala<2>()).fairness(.none).checking("nobody polls")
 
+    Model("four nodes", RicartAgrawala<4>()).nightly()
     // A lost message can block a node forever, but never lets two nodes in.
     Model("four nodes, any losses", RicartAgrawala<4>(transport: .unordered.losing))
       .checking("mutual exclusion").mayStopAnywhere().nightly()

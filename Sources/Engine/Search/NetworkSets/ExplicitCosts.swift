@@ -8,20 +8,22 @@ struct ExplicitCosts {
   private typealias Costs = (state: Double, action: Double, step: Double)
 
   private let search: Costs
-  /// The liveness check takes all steps again. Nil if there is none.
-  private let check: Costs?
+  /// The check of a temporal or `possible` property takes all steps again.
+  private let check: Costs
+  private let checkCount: Double
   private let actionCount: Double
   private let runsAllCode: Bool
   private let hasStepCache: Bool
 
-  init(_ system: TransitionSystem, checksProgress: Bool) {
+  init(_ system: TransitionSystem, checkCount: Int) {
+    self.checkCount = Double(checkCount)
     hasStepCache = system.suitsStepCache
     runsAllCode = !system.reductions.observedSets.isEmpty
     actionCount = Double(system.actions.count)
     // A search of bounded types has the transition cache.
     search = runsAllCode ? (6, 3, 12) : hasStepCache ? (6, 0, 2) : (1, 0, 0.25)
     // The check cannot use the step cache, and the transition cache often does not pay for a model with a network.
-    check = !checksProgress ? nil : runsAllCode ? search : hasStepCache ? (0, 8, 2) : (0, 4, 1)
+    check = runsAllCode ? search : hasStepCache ? (0, 8, 2) : (0, 4, 1)
   }
 
   private func work(_ costs: Costs, _ counters: SearchCounters) -> Double {
@@ -31,9 +33,9 @@ struct ExplicitCosts {
 
   func work(ofSearch counters: SearchCounters) -> Double { work(search, counters) }
 
-  /// The same, together with the liveness check of those states.
+  /// The same, together with the liveness checks of those states.
   func wholeWork(_ counters: SearchCounters) -> Double {
-    work(search, counters) + (check.map { work($0, counters) } ?? 0)
+    work(search, counters) + checkCount * work(check, counters)
   }
 
   /// What the explicit search would need for the states that the sets have found.
