@@ -34,20 +34,25 @@ import Testing
     let explicit = try await reports(of: models, ["--network-sets", "never"])
     let observed = try await reports(of: models, ["--network-sets", "always"])
 
+    var withoutFlatCode = 0
     for (expected, found) in zip(explicit, observed) {
       #expect(comparableParts(of: found) == comparableParts(of: expected), "\(found["model"])")
       let sets = found["networkSets"]
       // A finding in an initial state ends the search before it can use the sets. An error in a temporal property is left
       // to the explicit search.
       let isUsed = sets == .null ? found["depth"] == .integer(1) : sets["obstacle"] == .null
+      let reason = sets["obstacle"]["reason"].string ?? ""
+      if reason.contains("in a flat build") { withoutFlatCode += 1 }
       #expect(
-        isUsed || sets["obstacle"]["reason"].string?.contains("evaluation error in some state") == true,
+        isUsed || reason.contains("evaluation error in some state") || reason.contains("in a flat build"),
         "\(found["model"]): \(sets)")
       if sets["exactDepth"] == .boolean(true) && found["verdict"] == "holds" {
         #expect(found["depth"] == expected["depth"], "\(found["model"])")
       }
     }
 
+    // The comparison of builds refuses flat code that differs from the original, as it may if a predicate traps.
+    #expect(withoutFlatCode <= seeds.count / 100)
     let cores = observed.reduce(0) { $0 + ($1["networkSets"]["cores"].integer ?? 0) }
     #expect(observed.reduce(0) { $0 + ($1["distinctStates"].integer ?? 0) } > 5 * cores)
     #expect(
