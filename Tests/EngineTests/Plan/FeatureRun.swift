@@ -184,11 +184,13 @@ struct FeatureRun: Hashable {
   private func run() throws -> CheckResult {
     let workspace = try Workspace()
     defer { withExtendedLifetime(workspace) {} }
-    let options = options(in: workspace.folder.path)
+    var options = options(in: workspace.folder.path)
     guard let saved = options.checkpoint?.folder else { return try search(options, Bounds(), resuming: nil) }
 
     let stopped = try search(options, Bounds(maxDepth: 4), resuming: nil)
     guard stopped.stopReason == .maxDepth else { return stopped }
+    // A resumed search gives half of the work to single states, which is enough to finish so small a model.
+    if uses(.networkSets) { options.networkSets.use = .always }
     return try search(options, Bounds(), resuming: saved)
   }
 
