@@ -28,6 +28,7 @@ package final class TableTrial {
   private var reviewed: Account = Account()
   private var levelSize = 0
   private var isTooCostly = false
+  private var isWon: Bool = false
 
   private var lateAttempt: Duration { thresholds.grace * 500 }
   private var plain: Duration { plainTimes.min() ?? .zero }
@@ -45,7 +46,7 @@ package final class TableTrial {
   /// - Parameter isTypical: Whether the time of this level says anything about later ones.
   package func beginLevel(size: Int, storedStates: Int, work: Int, isTypical: Bool) -> Bool {
     // If many states are already stored at the start, the search was resumed from a checkpoint.
-    if levelSize == 0 && storedStates > 32 * thresholds.leastStates { nextAttempt = lateAttempt }
+    if levelSize == 0 && isLate(storedStates) { nextAttempt = lateAttempt }
     // Retry only while the levels are growing. Once they shrink, too little of the search is left to recoup the cost of
     // converting the stored states.
     let isDue = nextAttempt == .zero || plainTimes.count > 1 && plain * work >= nextAttempt && size > levelSize
@@ -55,6 +56,15 @@ package final class TableTrial {
     guard !isBegun, thresholds.use == .always || isLarge && isDue && !isTooCostly else { return false }
     isBegun = true
     return true
+  }
+
+  private func isLate(_ storedStates: Int) -> Bool { storedStates > 32 * thresholds.leastStates }
+
+  /// Takes over a cache from a checkpoint. Returns false if the search is still so small that it needs a new trial.
+  package func resume(storedStates: Int) -> Bool {
+    isBegun = thresholds.use == .always || isLate(storedStates)
+    isWon = isBegun
+    return isBegun
   }
 
   /// Adds the time and work since the last mark. The search calls this after each level, so the time between levels
@@ -92,7 +102,7 @@ package final class TableTrial {
 
   /// How soon `isLost` should be called again, or nil while the cache is saving time.
   package var reviewInterval: Duration? {
-    thresholds.use == .auto && spent.time >= plain * spent.work ? max(grace, spent.time) / 4 : nil
+    thresholds.use == .auto && !isWon && spent.time >= plain * spent.work ? max(grace, spent.time) / 4 : nil
   }
 
   /// Whether the cache has slowed the search down too much. Some slowdown is tolerated, because an empty cache is slow
@@ -104,7 +114,7 @@ package final class TableTrial {
     if isTooCostly { return true }
 
     let recent = spent.time - reviewed.time
-    guard thresholds.use == .auto, recent > max(grace, spent.time) / 8 else { return false }
+    guard thresholds.use == .auto, !isWon, recent > max(grace, spent.time) / 8 else { return false }
     defer { reviewed = spent }
 
     // In a long search, lower the estimate of the time needed without the cache. Such a search speeds up after its

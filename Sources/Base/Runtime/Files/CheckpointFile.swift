@@ -6,10 +6,17 @@ import DistCheckSystem
 /// complete checkpoint remains no matter when the process is killed.
 package enum CheckpointFile {
   static let magic: UInt64 = 0x4B48_4343_5349_4431  // "1DISCCHK"
-  /// The format number. It changes whenever the contents of a checkpoint, or their meaning, change.
-  static let format: UInt64 = 3
-  /// The format number of a distributed search, whose states are in separate part files next to the checkpoint.
-  static let distributedFormat: UInt64 = 4
+
+  /// A change to the contents of a checkpoint, or to their meaning, needs a new number.
+  package enum Format: UInt64 {
+    /// It has a one-word checksum, and may omit violations. So only its notes and the name of its spill folder are usable.
+    case first = 1
+    case plain = 3
+    /// The states are in separate part files next to the checkpoint.
+    case distributed = 4
+    /// The states are keys of the step cache, whose numbers are saved with them.
+    case stepCache = 5
+  }
 
   package static func path(in folder: String) -> String { "\(folder)/checkpoint" }
   static func newPath(in folder: String) -> String { path(in: folder) + newSuffix }
@@ -78,7 +85,7 @@ package struct CheckpointWriter {
   private let folder: String
   private var seal = CheckpointSeal()
 
-  package init(folder: String, isDistributed: Bool = false) throws(FileError) {
+  package init(folder: String, format: CheckpointFile.Format = .plain) throws(FileError) {
     self.folder = folder
     try Folder.make(folder)
     try CheckpointFile.refuseOthers(in: folder)
@@ -86,7 +93,7 @@ package struct CheckpointWriter {
     unlink(path)  // left over if a process was killed while writing
     file = try WordFile(creating: path)
     try put(CheckpointFile.magic)
-    try put(isDistributed ? CheckpointFile.distributedFormat : CheckpointFile.format)
+    try put(format.rawValue)
     try file.flush()  // from now on the file is recognisable as a checkpoint
   }
 
@@ -135,10 +142,9 @@ package struct CheckpointReader {
   private var next = 0
   private var buffer: [UInt64] = []
   private var bufferStart = 0
-  /// Whether the checkpoint has the old format 1, which has a one-word checksum. That format may omit violations, so
-  /// only its notes and the name of its spill folder are usable.
-  package private(set) var isOfFirstFormat = false
-  package private(set) var isDistributed = false
+  package let format: CheckpointFile.Format
+  package var isOfFirstFormat: Bool { format == .first }
+  package var isDistributed: Bool { format == .distributed }
   private var sealWords: Int { isOfFirstFormat ? 1 : CheckpointSeal.words }
 
   /// Opens a checkpoint, and reads it once to verify that it is complete.
@@ -159,12 +165,11 @@ package struct CheckpointReader {
     guard CheckpointFile.isOurs(path) == true else { throw FileError(path, reason: "is not a checkpoint") }
 
     file = try WordFile(opening: path, count: words)
-    let format = try file.firstWords(2)[1]
-    isOfFirstFormat = format == 1
-    isDistributed = format == CheckpointFile.distributedFormat
-    guard format == CheckpointFile.format || isOfFirstFormat || isDistributed else {
-      throw FileError(path, reason: "the checkpoint was written by another version of distcheck (format \(format))")
+    let number = try file.firstWords(2)[1]
+    guard let format = CheckpointFile.Format(rawValue: number) else {
+      throw FileError(path, reason: "the checkpoint was written by another version of distcheck (format \(number))")
     }
+    self.format = format
 
     var seal = CheckpointSeal()
     var rest = words - sealWords

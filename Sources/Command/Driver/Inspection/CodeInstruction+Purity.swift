@@ -11,7 +11,7 @@ extension CodeInstruction {
 
     // A closure that comes from a variable, a parameter or a call may be any that the user's code keeps as a value.
     let isKnown = closures.count >= max(1, closureParameters) && !reached.contains(where: \.callsUnknownClosure)
-    return !isKnown && reach.reached(from: reach.closureValues).contains(where: \.changesCaptures)
+    return !isKnown && reach.hasImpureClosureValue
   }
 
   private var closureParameters: Int {
@@ -26,7 +26,7 @@ extension Callee {
 
 extension CodeReach {
   /// The closures that are neither called on the spot nor handed straight to a library.
-  fileprivate var closureValues: [CodeFunction] {
+  var closureValues: [CodeFunction] {
     all.flatMap { function in
       function.instructions.filter { $0.opcode == "function_ref" }.flatMap { reference -> [CodeFunction] in
         let closures = function.callee(reference.results[0]).targets.filter { !$0.isThunk }

@@ -1,5 +1,6 @@
 import DistCheckKernel
 import DistCheckRuntime
+import DistCheckTables
 
 extension BreadthFirstSearch {
   /// Writes a checkpoint in the middle of a level, if one is due.
@@ -20,7 +21,8 @@ extension BreadthFirstSearch {
     checkpointer.schedule.write { options throws(FileError) in
       try prepareForCheckpoint(in: options.folder)
       func write() throws(FileError) { try checkpointer.write(options) { snapshot } }
-      if let activeCache { try activeCache.withPlainKeys(for: options, write) } else { try write() }
+      if let tableSupervisor, tableSupervisor.isOn { try tableSupervisor.withPlainKeys(for: options, write) } else { try write() }
+      stepCacheSupervisor?.trial.skipTime()
     }
   }
 
@@ -45,11 +47,17 @@ extension BreadthFirstSearch {
   }
 }
 
-extension BreadthFirstSearch where Store: SavedStore {
+extension BreadthFirstSearch where Store == CompactStore {
   /// The search must not have started, and its store must be empty.
   ///
   /// - Throws: `FileError` if the checkpoint is damaged.
   func readCheckpoint(_ reader: inout CheckpointReader, notes: [String]) throws(FileError) {
+    // A search without the step cache still needs it to read the keys.
+    let supervisor = stepCacheSupervisor ?? StepCacheSupervisor(self, TableThresholds())
+    if reader.format == .stepCache && !supervisor.prepareToLoad() {
+      throw FileError(reader.path, reason: "the specification or the memory does not allow its step cache")
+    }
+
     let loader = CheckpointLoader(system, store, arena, spill: spiller?.spill)
     let saved = try loader.load(&reader, hasLiveness: liveness != nil)
     depth = saved.depth
@@ -65,5 +73,8 @@ extension BreadthFirstSearch where Store: SavedStore {
     for worker in workers { worker.cycleHints.pointee.changes = nil }
     beginWriting(depth: depth + 1)
     refreshProbes()
+    if supervisor.isOn && !supervisor.didLoad(isWanted: stepCacheSupervisor != nil) {
+      throw FileError(reader.path, reason: "there is not enough memory to load it")
+    }
   }
 }

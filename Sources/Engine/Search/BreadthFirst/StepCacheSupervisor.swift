@@ -50,11 +50,26 @@ final class StepCacheSupervisor: CacheSupervisor {
     guard isTimeToTry(levelSize: size) else { return maintain() }
     guard mayPay, !isSlowerThanCode else { return }
 
-    let made = try? StepCache(
-      search.system, workers: search.pool.count, maxBytes: search.bounds.memory / 8, trial.thresholds)
-    guard let made, changeKeys(to: .contents(made), shouldAbort: { false }) else { return }
+    guard let made = makeCache(), changeKeys(to: .contents(made), shouldAbort: { false }) else { return }
     noteStart()
     scheduleReview()
+  }
+
+  private func makeCache() -> StepCache? {
+    try? StepCache(search.system, workers: search.pool.count, maxBytes: search.bounds.memory / 8, trial.thresholds)
+  }
+
+  /// Gives the empty store a cache, into which a checkpoint can be loaded.
+  func prepareToLoad() -> Bool {
+    guard search.system.hasSealableNetworks, let made = makeCache() else { return false }
+    store.adopt(made)
+    return true
+  }
+
+  /// Keeps the loaded cache if it is wanted, and has passed its trial before the checkpoint. Returns false if there is
+  /// no memory for the plain keys.
+  func didLoad(isWanted: Bool) -> Bool {
+    isWanted && trial.resume(storedStates: search.storedStates) || changeKeys(to: .plain, shouldAbort: { false }) || search.isStopped
   }
 
   func maintain() {

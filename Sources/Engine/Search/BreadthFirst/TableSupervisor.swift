@@ -162,6 +162,35 @@ final class TableSupervisor: CacheSupervisor {
 
   func shrink() { tables?.shrink() }
 
+  /// Converts the states to their plain keys while the body runs, because a checkpoint does not include the cache.
+  func withPlainKeys(for checkpoint: CheckpointOptions, _ body: () throws(FileError) -> Void) throws(FileError) {
+    defer { trial.skipTime() }
+    trial.note(work: workDone)
+
+    let start = ContinuousClock.now
+    let conversion = search.during(.choosingTrees, mayGiveUp: false) { work in
+      if let conversion = store.convertKeys(to: .plain, frontierRuns: search.neededRuns, work) {
+        return Optional(conversion)
+      }
+      shrink()
+      return store.convertKeys(to: .plain, frontierRuns: search.neededRuns, work)
+    }
+    guard let conversion else {
+      throw FileError(
+        checkpoint.folder,
+        reason: "there is not enough memory to convert the states for a checkpoint; "
+          + "raise --memory, or use --tables never")
+    }
+
+    trial.noteConversion(taking: .now - start, every: checkpoint.interval)
+    conversion.exchange()
+    defer {
+      conversion.exchange()
+      conversion.release()
+    }
+    try body()
+  }
+
   private func changeKeys(to tables: TransitionTables?) -> Bool {
     let states = search.storedStates
     return changeKeys(to: tables.map(KeyEncoding.parts) ?? .plain) { [trial] in

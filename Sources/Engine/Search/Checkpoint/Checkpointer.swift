@@ -22,7 +22,7 @@ final class Checkpointer {
     let spilled = try spill?.noted()
     let snapshot = takeSnapshot()
     let notes = options.notes + [snapshot.counters.stopping.note]
-    var writer = try CheckpointWriter(folder: options.folder)
+    var writer = try CheckpointWriter(folder: options.folder, format: store.checkpointFormat)
     try writer.put(notes: notes, identity: system.checkpointIdentity, spilled)
 
     let depth = snapshot.depth

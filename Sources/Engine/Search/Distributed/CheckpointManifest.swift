@@ -32,7 +32,7 @@ struct CheckpointManifest {
   var parts: [Part]
 
   func write(_ options: CheckpointOptions, identity: [UInt64]) throws(FileError) {
-    var writer = try CheckpointWriter(folder: options.folder, isDistributed: true)
+    var writer = try CheckpointWriter(folder: options.folder, format: .distributed)
     try writer.put(notes: options.notes + [totals.counters.stopping.note], identity: identity, nil)
     try writer.put(levels)
     try writer.put(totals.counters, witnesses: totals.witnesses)

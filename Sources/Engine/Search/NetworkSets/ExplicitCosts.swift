@@ -7,6 +7,8 @@ struct ExplicitCosts {
   /// The times of exploring a state, of trying an action in it, and of taking a step.
   private typealias Costs = (state: Double, action: Double, step: Double)
 
+  private static var withStepCache: Costs { (6, 0, 2) }
+
   private let search: Costs
   /// The check of a temporal or `possible` property takes all steps again.
   private let check: Costs
@@ -21,7 +23,7 @@ struct ExplicitCosts {
     runsAllCode = !system.reductions.observedSets.isEmpty
     actionCount = Double(system.actions.count)
     // A search of bounded types has the transition cache.
-    search = runsAllCode ? (6, 3, 12) : hasStepCache ? (6, 0, 2) : (1, 0, 0.25)
+    search = runsAllCode ? (6, 3, 12) : hasStepCache ? Self.withStepCache : (1, 0, 0.25)
     // The check cannot use the step cache, and the transition cache often does not pay for a model with a network.
     check = runsAllCode ? search : hasStepCache ? (0, 8, 2) : (0, 4, 1)
   }
@@ -54,6 +56,6 @@ struct ExplicitCosts {
   /// Whether the search is so large that the sets are worth trying. A small search stays explicit even if its states are
   /// expensive, because it then has its depth in the report.
   func exceeds(_ leastWork: Int, _ counters: SearchCounters) -> Bool {
-    work(runsAllCode ? (6, 0, 2) : search, counters) >= Double(leastWork)
+    work(runsAllCode ? Self.withStepCache : search, counters) >= Double(leastWork)
   }
 }

@@ -13,7 +13,8 @@ import DistCheckTables
 /// also look for lassos now and then, among the states that they have explored.
 ///
 /// A checkpoint does not have the sets. After one, the explicit search therefore gets half of the work, so that a series
-/// of interrupted runs still comes to an end. It gets all of it if the time limit is no longer than the search has lasted.
+/// of interrupted runs still comes to an end. It gets all of it unless the time limit is a quarter longer than the search
+/// has lasted. That is the only choice that depends on a clock.
 final class NetworkSetSupervisor {
   /// What the explicit search has done so far.
   struct ExplicitSearch {

@@ -1,19 +1,48 @@
 import DistCheckRuntime
+import DistCheckTables
 
 extension CompactStore: SavedStore {
   var newEntryCount: Int {
     table.entries.count { $0 >> 56 != DepthLabel.duplicate }
   }
 
+  var checkpointFormat: CheckpointFile.Format { encoding.stepCache == nil ? .plain : .stepCache }
+
   func save(to writer: inout CheckpointWriter) throws(FileError) {
-    try writer.put(shapeSplitPoints.map { UInt64($0) })
-    try writer.put(nodes?.entryCount ?? 0)
-    try nodes?.save(to: &writer)
+    if let cache = encoding.stepCache {
+      try cache.save(to: &writer)
+    } else {
+      try writer.put(shapeSplitPoints.map { UInt64($0) })
+      try writer.put(nodes?.entryCount ?? 0)
+      try nodes?.save(to: &writer)
+    }
     try writer.put(entryCount)
     for entry in table.entries { try writer.put(entry) }
   }
 
   func restore(from reader: inout CheckpointReader) throws(FileError) {
+    let memory = ScratchMemory()
+    defer { memory.deallocate() }
+    let isState =
+      if let cache = encoding.stepCache { try cache.restore(from: &reader) } else {
+        try restoreTrees(from: &reader, memory)
+      }
+
+    let count = try reader.readCount("the number of states in memory")
+    do throws(OutOfMemory) { try reserve(count) } catch { throw noMemory(reader) }
+    for _ in 0..<count {
+      let entry = try reader.read()
+      let label = entry >> 56
+      let key = entry & (1 << 56 &- 1)
+      guard label != 0, isState(key) else { throw reader.damaged("\(entry) is not a valid state") }
+      guard table.insert(key, label: label) == 0 else { throw reader.damaged("a state occurs twice") }
+    }
+  }
+
+  /// Returns a test of whether a key stands for a state.
+  private func restoreTrees(from reader: inout CheckpointReader, _ memory: ScratchMemory) throws(FileError)
+    -> (UInt64) -> Bool
+  {
     var splitPoints: [Int] = []
     for word in try reader.readWords() {
       guard word < UInt64(bits) else { throw reader.damaged("\(word) is not a valid split point") }
@@ -29,36 +58,22 @@ extension CompactStore: SavedStore {
 
     let nodeCount = try reader.readCount("the number of nodes", words: 2)
     guard nodes != nil || nodeCount == 0 else { throw reader.damaged("the number of nodes is \(nodeCount)") }
-    var check: TreeCheck?
-    let memory = ScratchMemory()
-    defer { memory.deallocate() }
-    if let nodes {
-      do throws(OutOfMemory) { try nodes.reserve(nodeCount) } catch { throw noMemory(reader) }
-      var seen = BitSet()
-      for _ in 0..<nodeCount {
-        let id = try reader.readNumber("the ID of a tree node", atMost: (1 << NodeTable.idBits) - 2)
-        let value = try reader.read()
-        guard seen.insert(id), nodes.probe(worker: 0).find(value) == NodeTable.Probe.none else {
-          throw reader.damaged("node \(id) occurs twice")
-        }
-        nodes.restore(id, value)
-      }
-      check = TreeCheck(
-        shape: shared.pointee.shape, nodes: nodes.probe(worker: 0), numbers: seen, memo: memory.allocate(memoWidth),
-        packed: memory.allocate(width))
-    }
+    guard let nodes else { return { $0 >> UInt64(bits) == 0 } }
 
-    let count = try reader.readCount("the number of states in memory")
-    do throws(OutOfMemory) { try reserve(count) } catch { throw noMemory(reader) }
-    for _ in 0..<count {
-      let entry = try reader.read()
-      let label = entry >> 56
-      let key = entry & (1 << 56 &- 1)
-      guard label != 0, check?.isState(key) ?? (key >> UInt64(bits) == 0) else {
-        throw reader.damaged("\(entry) is not a valid state")
+    do throws(OutOfMemory) { try nodes.reserve(nodeCount) } catch { throw noMemory(reader) }
+    var seen = BitSet()
+    for _ in 0..<nodeCount {
+      let id = try reader.readNumber("the ID of a tree node", atMost: (1 << NodeTable.idBits) - 2)
+      let value = try reader.read()
+      guard seen.insert(id), nodes.probe(worker: 0).find(value) == NodeTable.Probe.none else {
+        throw reader.damaged("node \(id) occurs twice")
       }
-      guard table.insert(key, label: label) == 0 else { throw reader.damaged("a state occurs twice") }
+      nodes.restore(id, value)
     }
+    return TreeCheck(
+      shape: shared.pointee.shape, nodes: nodes.probe(worker: 0), numbers: seen, memo: memory.allocate(memoWidth),
+      packed: memory.allocate(width)
+    ).isState
   }
 
   private func noMemory(_ reader: CheckpointReader) -> FileError {

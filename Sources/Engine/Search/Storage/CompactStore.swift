@@ -205,6 +205,13 @@ struct CompactStore: NumberedStore, RestorableStore {
   }
 
   /// The store must be empty.
+  func adopt(_ cache: StepCache) {
+    shared.pointee.nodes?.deallocate()
+    shared.pointee.nodes = nil
+    shared.pointee.encoding = .contents(cache)
+  }
+
+  /// The store must be empty.
   func reserve(_ states: Int) throws(OutOfMemory) {
     let larger = try KeyTable(table.size.holding(states + workers * SuccessorBlock.capacity), thresholds)
     table.release()

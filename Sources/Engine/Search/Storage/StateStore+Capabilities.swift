@@ -70,6 +70,7 @@ protocol SpillableStore: RestorableStore {
 /// A store that can be saved in a checkpoint. Each frontier entry is one word: the state's key, whose top eight bits
 /// are 0.
 protocol SavedStore: StateStore {
+  var checkpointFormat: CheckpointFile.Format { get }
   func save(to writer: inout CheckpointWriter) throws(FileError)
   /// This store must be empty.
   func restore(from reader: inout CheckpointReader) throws(FileError)

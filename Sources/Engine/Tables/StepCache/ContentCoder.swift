@@ -46,6 +46,12 @@ struct ContentCoder {
     Content(core: Self.core(of: key), list: lists[Self.list(of: key)])
   }
 
+  func overflows(_ list: MessageList) -> Bool {
+    messages.networks.enumerated().contains { number, network in
+      list.messages.count { messages.facts[Int($0)].network == number } > network.capacity
+    }
+  }
+
   // MARK: From states
 
   /// Returns nil if the core or a message has no number.

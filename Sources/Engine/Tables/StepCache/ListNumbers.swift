@@ -52,6 +52,8 @@ struct ListNumbers {
   }
 
   var count: Int { counts.pointee.lists }
+  /// All lists, one after another. The first has the number 1.
+  var allWords: UnsafeBufferPointer<UInt64> { UnsafeBufferPointer(start: words + 1, count: counts.pointee.words - 1) }
   var byteCount: Int { 8 * (3 * counts.pointee.words + slotCount) }
 
   @inline(__always)

@@ -94,6 +94,15 @@ struct MessageNumbers {
 
   func bytes(of message: UInt16) -> UnsafeRawPointer { UnsafeRawPointer(records.pointee.words(of: Int(message)) + 1) }
 
+  func record(of message: UInt16) -> UnsafeBufferPointer<UInt64> {
+    UnsafeBufferPointer(start: records.pointee.words(of: Int(message)), count: recordWords)
+  }
+
+  /// Whether some words name a network and an order.
+  func isRecord(_ words: [UInt64]) -> Bool {
+    words[0] & 255 < networks.count && UInt8(exactly: words[0] >> 8).flatMap(Order.init(rawValue:)) != nil
+  }
+
   /// - Parameter message: A message whose unused payload bytes are cleared.
   func writeRecord(
     of message: UnsafeRawPointer, in network: Int, transport: UInt8, to record: UnsafeMutablePointer<UInt64>

@@ -99,7 +99,8 @@ final class ContentNumbers {
   }
 
   var isExhausted: Bool { hasFailed.load(ordering: .relaxed) }
-  var count: Int { cores.pointee.count + messages.count + lists.count }
+  var coreCount: Int { cores.pointee.count }
+  var count: Int { coreCount + messages.count + lists.count }
   var byteCount: Int { cores.pointee.count * cores.pointee.bytesPerValue + lists.byteCount }
 
   private func noting<Number>(_ number: Number?) -> Number? {

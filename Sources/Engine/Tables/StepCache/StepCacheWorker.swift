@@ -263,7 +263,7 @@ package final class StepCacheWorker {
     for index in 0..<Int(step.sentCount) { builder.send(sent[Int(step.firstSent) &+ index], coder.messages.facts) }
 
     let successor = ContentCoder.Content(core: Int(step.target), list: builder.finish())
-    if step.sentCount > 0 && successor.list.count > smallestCapacity && overflows(successor.list) { return false }
+    if step.sentCount > 0 && successor.list.count > smallestCapacity && coder.overflows(successor.list) { return false }
     guard usesSymmetry else {
       add(successor, at: start, action: Int(step.action), from: content)
       return true
@@ -272,12 +272,6 @@ package final class StepCacheWorker {
     coder.write(successor, to: scratch)
     lists.truncate(to: start)
     return add(state: scratch, action: Int(step.action), from: content)
-  }
-
-  private func overflows(_ list: MessageList) -> Bool {
-    coder.messages.networks.enumerated().contains { number, network in
-      list.messages.count { coder.messages.facts[Int($0)].network == number } > network.capacity
-    }
   }
 
   @inline(never)
