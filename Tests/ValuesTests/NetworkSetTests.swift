@@ -209,7 +209,10 @@ import Testing
       case loop, replacing, counter, threshold, table, maximum, firstOnly, nesting, manyRemovals, countAfterSending,
         shortCircuit
     }
-    struct Note: NetworkMessage { var number: Int }
+    struct Note: NetworkMessage {
+      var number: Int
+      var link: Int { number % 2 }
+    }
     struct State {
       var sent = 0
       var seen = 0
@@ -218,7 +221,15 @@ import Testing
 
     var kind = Kind.loop
 
-    var initial: Initial<State> { State(network: Network(kind == .countAfterSending ? .growing : .unordered.losing)) }
+    var initial: Initial<State> { State(network: Network(transport)) }
+    private var transport: Transport {
+      switch kind {
+      case .countAfterSending: .growing
+      case .loop: .fifo.losing
+      default: .unordered.losing
+      }
+    }
+
     var actions: Actions<State> {
       Action("Send") { s in
         s.sent < 7
@@ -491,7 +502,7 @@ import Testing
 
   @Test func otherUsesOfANetworkKeepTheSearchExplicit() throws {
     let reasons: [Misuse.Kind: String] = [
-      .loop: "as a whole", .replacing: "as a whole", .counter: "side effect", .maximum: "side effect",
+      .loop: "FIFO", .replacing: "as a whole", .counter: "side effect", .maximum: "side effect",
       .threshold: "side effect", .table: "side effect",
       .firstOnly: "side effect", .nesting: "nests", .manyRemovals: "too many", .countAfterSending: "growing",
       .shortCircuit: "fails on some",

@@ -97,6 +97,11 @@ struct RandomPost<Office: PostOffice>: Specification {
   private func look(_ s: State, _ rule: Int, isChanged: Bool = false) -> Bool {
     let network = s[keyPath: networks[draw(7, rule, below: networks.count)]]
     let look = Look.allCases[draw(8, rule, below: Look.allCases.count)]
+    if !network.transport.isFIFO && look.counts && draw(40, rule, below: 2) == 0 {
+      let letters = look == .count ? network.map { $0 } : network.filter { matches($0, rule, s.summary) }
+      // The result depends on the order of the letters, and on their copies.
+      return letters.reduce(rule) { draw(41, $0, $1.from, $1.payload.number, below: 1_000) } % 3 > 0
+    }
     // A growing network cannot be counted after a change.
     if network.transport.isGrowing && (isChanged && look.counts || look == .filteredCopy) { return true }
 

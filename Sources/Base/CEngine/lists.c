@@ -5,33 +5,12 @@
 #include "records.h"
 #include "thread_memory.h"
 
-enum { PREFIX_BITS = 13 };
-
-// The number that `ce_hash_bytes` gives the bytes of the entries. Each word of that hash has to wait for the one before.
-// Most lists begin like a recent one, so each thread remembers what an entry has made of a hash.
+// The number that `ce_hash_bytes` gives the bytes of the entries.
 static uint64_t number_of(const ce_place *entries, ptrdiff_t count, ptrdiff_t stride) {
-  static _Thread_local void *memory;
-  struct {
-    uint64_t before;
-    uint64_t after;
-    ce_place entry;
-    uint32_t releaseCount;
-  } *steps = ce_thread_memory(&memory, sizeof *steps << PREFIX_BITS);
-
-  uint32_t releaseCount = (uint32_t)ce_pool_of_process.releaseCount;
   uint64_t hash = ce_scramble(ce_scramble(0) + (uint64_t)(count * stride));
   for (ptrdiff_t index = 0; index < count; index++) {
-    __typeof__(&steps[0]) step = &steps[(hash + entries[index] * 0x9E3779B97F4A7C15) >> (64 - PREFIX_BITS)];
-    if (step->before == hash && step->entry == entries[index] && step->releaseCount == releaseCount) {
-      hash = step->after;
-      continue;
-    }
-
-    uint64_t before = hash;
     const uint64_t *words = ce_entry_bytes(entries[index]);
     for (ptrdiff_t word = 0; word < stride / 8; word++) hash = ce_scramble(hash + words[word]);
-    // No list continues after its last entry, so that step would only push others out.
-    if (index + 1 < count) *step = (__typeof__(*step)){before, hash, entries[index], releaseCount};
   }
   return ce_scramble(hash);
 }
@@ -164,6 +143,12 @@ const ce_content *ce_find_draft(uint64_t number) {
   return position == 0 ? NULL : &draft_at(drafts, position)->content;
 }
 
+void ce_prefetch_drafts(ce_drafts *drafts) {
+  for (size_t index = 0; index < drafts->count; index++) {
+    ce_prefetch_content(draft_at(drafts, drafts->positions[index])->content.number);
+  }
+}
+
 bool ce_keep_draft(ce_drafts *drafts, uint64_t number) {
   size_t position = drafts->byNumber[slot_by_number(drafts, number)];
   if (position == 0) return true;
@@ -207,7 +192,7 @@ const ce_content *ce_intern_entries(const ce_place *entries, ptrdiff_t count, pt
   memcpy(added + 1, entries, (size_t)count * sizeof *entries);
   drafts->byNumber[numbered] = drafts->byPlaces[slot] = drafts->positions[drafts->count++] = position;
   drafts->end += length;
-  ce_prefetch_record(&ce_pool_of_process, header.number);
+  ce_prefetch_place(header.number);
   return &added->content;
 }
 
@@ -230,8 +215,8 @@ static inline bool follows(ce_place left, ce_place right, ptrdiff_t width) {
 }
 
 // An insertion sort, because a step changes few entries.
-void ce_sort_entries(ce_place *entries, ptrdiff_t count, ptrdiff_t stride) {
-  for (ptrdiff_t next = 1; next < count; next++) {
+void ce_sort_entries(ce_place *entries, ptrdiff_t sortedCount, ptrdiff_t count, ptrdiff_t stride) {
+  for (ptrdiff_t next = sortedCount; next < count; next++) {
     ce_place moved = entries[next];
     ptrdiff_t position = next;
     for (; position > 0 && follows(entries[position - 1], moved, stride / 8); position--) {

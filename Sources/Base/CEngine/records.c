@@ -63,9 +63,22 @@ ce_place ce_find_record(const ce_pool *pool, uint64_t number) {
   return 0;
 }
 
-void ce_prefetch_record(const ce_pool *pool, uint64_t number) {
-  const table *current = __atomic_load_n(&pool->table, __ATOMIC_ACQUIRE);
+void ce_prefetch_place(uint64_t number) {
+  const table *current = __atomic_load_n(&ce_pool_of_process.table, __ATOMIC_ACQUIRE);
   if (current != NULL) __builtin_prefetch(&current->slots[(uint32_t)number & current->mask]);
+}
+
+void ce_prefetch_content(uint64_t number) {
+  const table *current = __atomic_load_n(&ce_pool_of_process.table, __ATOMIC_ACQUIRE);
+  for (uint64_t index = (uint32_t)number; current != NULL; index++) {
+    uint64_t slot = __atomic_load_n(&current->slots[index & current->mask], __ATOMIC_ACQUIRE);
+    if (slot == 0) return;
+    if (slot >> 32 != (uint32_t)number) continue;
+    const char *record = (const char *)ce_record(&ce_pool_of_process, (ce_place)slot);
+    __builtin_prefetch(record);
+    __builtin_prefetch(record + 40);
+    return;
+  }
 }
 
 static void put(table *into, uint64_t slot) {

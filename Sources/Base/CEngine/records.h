@@ -46,8 +46,6 @@ static inline uint64_t ce_scramble(uint64_t word) {
 // Returns 0 if no record has this number. It takes no lock.
 ce_place ce_find_record(const ce_pool *pool, uint64_t number);
 
-void ce_prefetch_record(const ce_pool *pool, uint64_t number);
-
 // Adds a record, unless one with its number exists. Returns the place of either, or 0 if memory runs out.
 ce_place ce_add_record(ce_pool *pool, ce_content header, uint64_t tag, const void *stored);
 

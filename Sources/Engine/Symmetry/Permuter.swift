@@ -195,7 +195,7 @@ struct Permuter {
         let key = PooledImages.Key(original: UInt64(entries[index]), permutation: whole.permutation, type: ~whole.type)
         places[index] = ce_place(truncatingIfNeeded: pooledImages?.image(of: key) ?? image(ofEntry: key, elements))
       }
-      if elements.isSorted { ce_sort_entries(places, entries.count, elements.stride) }
+      if elements.isSorted { ce_sort_entries(places, 0, entries.count, elements.stride) }
       return PooledContent(
         entries: places, count: entries.count, stride: elements.stride, mayBeDraft: mayBeDraft
       ).number

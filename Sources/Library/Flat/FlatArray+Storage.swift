@@ -185,7 +185,7 @@ extension FlatArray {
 
   /// Adds an element that was just written to the index of a new version, or drops an index that is too full.
   @inlinable
-  func indexing(_ position: Int, by key: some Hashable) -> Self {
+  func indexing<Other: Hashable>(_ position: Int, by key: Other) -> Self {
     guard isVersion, let index = ce_index(contents) else { return self }
     if 2 &* index[Int(index[0]) &+ 2] < index[0] {
       Self.add(position, hash: key.hashValue, to: index)
@@ -197,7 +197,7 @@ extension FlatArray {
 
   /// Like `appending`, for the list of a set or a dictionary.
   @inlinable
-  func appending(_ element: Element, key: some Hashable) -> Self {
+  func appending<Other: Hashable>(_ element: Element, key: Other) -> Self {
     (isLarge ? edited(at: count, writing: element) : appending(element)).indexing(count, by: key)
   }
 

@@ -172,7 +172,7 @@ extension FlatArray: RangeReplaceableCollection {
   }
 
   @inlinable
-  public mutating func replaceSubrange(_ range: Range<Int>, with elements: some Collection<Element>) {
+  public mutating func replaceSubrange<Other: Collection<Element>>(_ range: Range<Int>, with elements: Other) {
     require(range.lowerBound >= 0, "Array replace: subrange start is negative")
     require(range.upperBound <= count, "Array replace: subrange extends past the end")
     // Like Swift's own array, a large one does not move the elements that stay where they are.
@@ -196,7 +196,7 @@ extension FlatArray: RangeReplaceableCollection {
   public mutating func append(_ element: Element) { self = appending(element) }
 
   @inlinable
-  public mutating func append(contentsOf elements: some Sequence<Element>) {
+  public mutating func append<Other: Sequence<Element>>(contentsOf elements: Other) {
     for element in elements { append(element) }
   }
 

@@ -158,8 +158,8 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
   @inlinable public mutating func reserveCapacity(_ minimumCapacity: Int) {}
 
   @inlinable
-  public mutating func merge(
-    _ other: some Sequence<(Key, Value)>, uniquingKeysWith combine: (Value, Value) throws -> Value
+  public mutating func merge<Other: Sequence<(Key, Value)>>(
+    _ other: Other, uniquingKeysWith combine: (Value, Value) throws -> Value
   ) rethrows {
     for (key, value) in other { updateValue(try self[key].map { try combine($0, value) } ?? value, forKey: key) }
   }
@@ -174,7 +174,7 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
   // MARK: Other dictionaries
 
   @inlinable
-  public func merging(_ other: some Sequence<(Key, Value)>, uniquingKeysWith combine: (Value, Value) throws -> Value)
+  public func merging<Other: Sequence<(Key, Value)>>(_ other: Other, uniquingKeysWith combine: (Value, Value) throws -> Value)
     rethrows -> Self
   {
     var merged = self
@@ -242,7 +242,7 @@ extension FlatDictionary: ExpressibleByDictionaryLiteral {
   }
 
   @inlinable
-  public init(_ entries: some Sequence<(Key, Value)>, uniquingKeysWith combine: (Value, Value) throws -> Value) rethrows
+  public init<Other: Sequence<(Key, Value)>>(_ entries: Other, uniquingKeysWith combine: (Value, Value) throws -> Value) rethrows
   {
     self.init()
     try merge(entries, uniquingKeysWith: combine)
@@ -256,13 +256,13 @@ extension FlatDictionary: ExpressibleByDictionaryLiteral {
   }
 
   @inlinable @_disfavoredOverload
-  public init(keys: some Sequence<Key>, value: (Key) -> Value) {
+  public init<Other: Sequence<Key>>(keys: Other, value: (Key) -> Value) {
     self.init()
     for key in keys { updateValue(value(key), forKey: key) }
   }
 
   @inlinable @_disfavoredOverload
-  public init(keys: some Sequence<Key>, repeating value: Value) { self.init(keys: keys) { _ in value } }
+  public init<Other: Sequence<Key>>(keys: Other, repeating value: Value) { self.init(keys: keys) { _ in value } }
 }
 
 extension FlatDictionary: Equatable where Value: Equatable {

@@ -68,6 +68,13 @@ extension Network {
   }
 }
 
+extension Network where Message: FlatMessage {
+  @inlinable @inline(__always)
+  public func filter(_ isIncluded: (Message) -> Bool) -> FlatArray<Message> {
+    narrowed(to: isIncluded).kept(where: isIncluded)
+  }
+}
+
 // MARK: Lists of declarations
 
 extension InitialBuilder {

@@ -10,7 +10,7 @@ extension FlatSet {
   }
 
   @inlinable @inline(__always)
-  public mutating func formUnion(_ other: some Sequence<Element>) {
+  public mutating func formUnion<Other: Sequence<Element>>(_ other: Other) {
     if let other = Self.cast(other), isMask && other.isMask {
       return self = Self(mask: handle.mask | other.handle.mask)
     }
@@ -21,7 +21,7 @@ extension FlatSet {
   }
 
   @inlinable @inline(__always)
-  public mutating func subtract(_ other: some Sequence<Element>) {
+  public mutating func subtract<Other: Sequence<Element>>(_ other: Other) {
     if let observed, let removed = Self.cast(other)?.observed, let rest = observed.subtracting(removed) {
       return self = Self(observed: rest)
     }
@@ -37,38 +37,38 @@ extension FlatSet {
   }
 
   @inlinable
-  public mutating func formSymmetricDifference(_ other: some Sequence<Element>) {
+  public mutating func formSymmetricDifference<Other: Sequence<Element>>(_ other: Other) {
     _ = Self(other).allStored { element in
       if remove(element) == nil { insert(element) }
       return true
     }
   }
 
-  @inlinable public mutating func formIntersection(_ other: some Sequence<Element>) { self = intersection(other) }
+  @inlinable public mutating func formIntersection<Other: Sequence<Element>>(_ other: Other) { self = intersection(other) }
 
   @inlinable @inline(__always)
-  public func union(_ other: some Sequence<Element>) -> Self {
+  public func union<Other: Sequence<Element>>(_ other: Other) -> Self {
     var union = self
     union.formUnion(other)
     return union
   }
 
   @inlinable @inline(__always)
-  public func subtracting(_ other: some Sequence<Element>) -> Self {
+  public func subtracting<Other: Sequence<Element>>(_ other: Other) -> Self {
     var difference = self
     difference.subtract(other)
     return difference
   }
 
   @inlinable
-  public func symmetricDifference(_ other: some Sequence<Element>) -> Self {
+  public func symmetricDifference<Other: Sequence<Element>>(_ other: Other) -> Self {
     var difference = self
     difference.formSymmetricDifference(other)
     return difference
   }
 
   @inlinable @inline(__always)
-  public func intersection(_ other: some Sequence<Element>) -> Self {
+  public func intersection<Other: Sequence<Element>>(_ other: Other) -> Self {
     guard let other = Self.cast(other) else { return elements(in: other) }
     if isMask && other.isMask { return Self(mask: handle.mask & other.handle.mask) }
     return isBetterToFilter(than: other) ? selecting(other, isIn: true) : other.selecting(self, isIn: true)
@@ -83,7 +83,7 @@ extension FlatSet {
 
   /// Stops as soon as it has met all elements.
   @inlinable
-  func elements(in other: some Sequence<Element>) -> Self {
+  func elements<Other: Sequence<Element>>(in other: Other) -> Self {
     var met = Self()
     _ = DistCheckFlat.allStored(of: other) { element in
       if contains(element) { met.insert(element) }
@@ -93,14 +93,14 @@ extension FlatSet {
   }
 
   @inlinable @inline(__always)
-  public func isSubset(of other: some Sequence<Element>) -> Bool {
+  public func isSubset<Other: Sequence<Element>>(of other: Other) -> Bool {
     guard let other = Self.cast(other) else { return elements(in: other).count == count }
     if isMask && other.isMask { return handle.mask & ~other.handle.mask == 0 }
     return (observed != nil || other.observed != nil || count <= other.count) && areAll(in: other, isIn: true)
   }
 
   @inlinable @inline(__always)
-  public func isDisjoint(with other: some Sequence<Element>) -> Bool {
+  public func isDisjoint<Other: Sequence<Element>>(with other: Other) -> Bool {
     guard let other = Self.cast(other) else { return DistCheckFlat.allStored(of: other) { !contains($0) } }
     if isMask && other.isMask { return handle.mask & other.handle.mask == 0 }
     return isBetterToFilter(than: other) ? areAll(in: other, isIn: false) : other.areAll(in: self, isIn: false)
@@ -112,18 +112,18 @@ extension FlatSet {
   }
 
   @inlinable
-  public func isSuperset(of other: some Sequence<Element>) -> Bool {
+  public func isSuperset<Other: Sequence<Element>>(of other: Other) -> Bool {
     Self.cast(other)?.isSubset(of: self) ?? DistCheckFlat.allStored(of: other, contains)
   }
 
   @inlinable
-  public func isStrictSubset(of other: some Sequence<Element>) -> Bool {
+  public func isStrictSubset<Other: Sequence<Element>>(of other: Other) -> Bool {
     let other = Self(other)
     return count < other.count && isSubset(of: other)
   }
 
   @inlinable
-  public func isStrictSuperset(of other: some Sequence<Element>) -> Bool { Self(other).isStrictSubset(of: self) }
+  public func isStrictSuperset<Other: Sequence<Element>>(of other: Other) -> Bool { Self(other).isStrictSubset(of: self) }
 }
 
 // MARK: Subsets
@@ -136,7 +136,7 @@ extension FlatSet {
   public func subsets(ofSize size: Int) -> FlatSet<Self> { subsets(ofSize: size...size) }
 
   @inlinable @_disfavoredOverload
-  public func subsets(ofSize sizes: some RangeExpression<Int>) -> FlatSet<Self> {
+  public func subsets<Bounds: RangeExpression<Int>>(ofSize sizes: Bounds) -> FlatSet<Self> {
     // Trying all masks is only fast for a few elements.
     guard isMask, count <= 10 else {
       return FlatSet<Self>(distinct: storedElements.subsets(ofSize: sizes).map { Self($0) })
@@ -164,7 +164,7 @@ extension FlatDictionary.Keys {
   public func subsets(ofSize size: Int) -> FlatSet<FlatSet<Key>> { FlatSet(self).subsets(ofSize: size) }
 
   @inlinable @_disfavoredOverload
-  public func subsets(ofSize sizes: some RangeExpression<Int>) -> FlatSet<FlatSet<Key>> {
+  public func subsets<Bounds: RangeExpression<Int>>(ofSize sizes: Bounds) -> FlatSet<FlatSet<Key>> {
     FlatSet(self).subsets(ofSize: sizes)
   }
 }
@@ -177,7 +177,7 @@ extension FlatSequence where Self: BidirectionalCollection {
   public func subsets(ofSize size: Int) -> FlatArray<FlatArray<Element>> { subsets(ofSize: size...size) }
 
   @inlinable @_disfavoredOverload
-  public func subsets(ofSize sizes: some RangeExpression<Int>) -> FlatArray<FlatArray<Element>> {
+  public func subsets<Bounds: RangeExpression<Int>>(ofSize sizes: Bounds) -> FlatArray<FlatArray<Element>> {
     let elements = FlatArray(self)
     let wanted: [Int] = (0...elements.count).filter { sizes.contains($0) }
     return positionSubsets(among: elements.count, sizes: wanted).map { $0.map { elements[$0] } }

@@ -75,7 +75,7 @@ extension FlatSlice: RangeReplaceableCollection, ExpressibleByArrayLiteral {
   public init(arrayLiteral elements: Element...) { self = FlatArray(elements)[...] }
 
   @inlinable
-  public mutating func replaceSubrange(_ range: Range<Int>, with elements: some Collection<Element>) {
+  public mutating func replaceSubrange<Other: Collection<Element>>(_ range: Range<Int>, with elements: Other) {
     require(range.lowerBound >= startIndex, "ArraySlice replace: subrange start is before the startIndex")
     require(range.upperBound <= endIndex, "ArraySlice replace: subrange extends past the end")
     base.replaceSubrange(range, with: elements)
@@ -96,16 +96,16 @@ extension FlatSlice: RangeReplaceableCollection, ExpressibleByArrayLiteral {
   }
 
   @inlinable
-  public static func + (left: Self, right: some Sequence<Element>) -> Self { left.concatenated(with: right) }
+  public static func + <Other: Sequence<Element>>(left: Self, right: Other) -> Self { left.concatenated(with: right) }
 
   /// Without this overload, the sum of a slice and an array would be ambiguous.
   @inlinable
-  public static func + (left: Self, right: some RangeReplaceableCollection<Element>) -> Self {
+  public static func + <Other: RangeReplaceableCollection<Element>>(left: Self, right: Other) -> Self {
     left.concatenated(with: right)
   }
 
   @inlinable
-  func concatenated(with elements: some Sequence<Element>) -> Self {
+  func concatenated<Other: Sequence<Element>>(with elements: Other) -> Self {
     var sum = self
     for element in elements { sum.append(element) }
     sum.mayStandForArray = true

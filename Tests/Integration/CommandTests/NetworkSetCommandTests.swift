@@ -30,7 +30,7 @@ import Testing
       var properties: Properties<State> {
         Always("addressed") { s in
           guard scans else { return s.network.allSatisfy { $0.to < clients } }
-          if !s.network.filter({ $0.to >= clients }).isEmpty { return false }
+          if s.round > 0 && s.network.choiceCount > 70 { return false }
           return true
         }
         Eventually("done") { s in s.round == rounds }
@@ -73,7 +73,7 @@ import Testing
 
   @Test(.needs(.linux)) func thePlanNamesTheLineThatKeepsASearchExplicit() async throws {
     let outcome = try await run("--safety --network-sets always --verbose -D scans=true")
-    let reason = #"because property "addressed" loops over a network, or uses it as a whole (mailing.swift:26)"#
+    let reason = #"because property "addressed" uses a network as a whole (mailing.swift:26)"#
     #expect(outcome.code == 0 && words(outcome).contains("no network sets, \(reason)"), "\(outcome.output)")
     #expect(outcome.errors.contains("despite --network-sets always"))
   }

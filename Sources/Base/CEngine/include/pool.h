@@ -77,8 +77,8 @@ static inline const void *ce_entry_bytes(ce_place place) {
 
 static inline const ce_place *ce_entries(const ce_content *listed) { return (const ce_place *)(listed + 1); }
 
-/// Sorts entries into the order of `ce_sort_elements`.
-void ce_sort_entries(ce_place *entries, ptrdiff_t count, ptrdiff_t stride);
+/// Sorts entries into the order of `ce_sort_elements`. The first `sortedCount` must be in that order already.
+void ce_sort_entries(ce_place *entries, ptrdiff_t sortedCount, ptrdiff_t count, ptrdiff_t stride);
 
 /// Like `ce_intern` in the shared pool, for the bytes of these entries. `ce_is_worth_listing` must be true of them.
 const ce_content *ce_intern_entries(const ce_place *entries, ptrdiff_t count, ptrdiff_t stride, bool mayBeDraft);
@@ -102,6 +102,12 @@ ce_drafts *ce_use_drafts(ce_drafts *drafts);
 
 /// Adds the value with this number to the pool, if it is a draft. Returns false where `ce_intern` returns NULL.
 bool ce_keep_draft(ce_drafts *drafts, uint64_t number);
+
+/// Finding a value takes two cache misses. These functions let those of many values overlap: the first fetches a value's
+/// place, and the second its record. The third fetches the records that some drafts will be compared with.
+void ce_prefetch_place(uint64_t number);
+void ce_prefetch_content(uint64_t number);
+void ce_prefetch_drafts(ce_drafts *drafts);
 
 // MARK: Spilling
 

@@ -39,6 +39,12 @@ typedef enum {
   CE_FILTER_UPDATED,
   /// Returns the transport byte of the network with the changed messages.
   CE_FILTER_UPDATE,
+  /// Ends a sequence, and asks exactly which of the matching messages are in flight.
+  CE_FILTER_LIST,
+  /// Asks the same about all messages, without a sequence.
+  CE_FILTER_LIST_ALL,
+  /// Returns the address of the next of those messages, or 0.
+  CE_FILTER_NEXT_LISTED,
 } ce_filter_call;
 
 typedef ptrdiff_t (*ce_filter_answer)(const void *context, ce_filter_call call, uint8_t transport, ptrdiff_t value);

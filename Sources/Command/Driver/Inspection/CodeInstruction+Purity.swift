@@ -25,8 +25,10 @@ extension Callee {
 }
 
 extension CodeReach {
+  func findImpureClosureValue() -> Bool { reached(from: closureValues).contains(where: \.changesCaptures) }
+
   /// The closures that are neither called on the spot nor handed straight to a library.
-  var closureValues: [CodeFunction] {
+  private var closureValues: [CodeFunction] {
     all.flatMap { function in
       function.instructions.filter { $0.opcode == "function_ref" }.flatMap { reference -> [CodeFunction] in
         let closures = function.callee(reference.results[0]).targets.filter { !$0.isThunk }

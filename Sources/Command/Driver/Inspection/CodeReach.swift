@@ -25,7 +25,7 @@ final class CodeReach {
   private(set) var descriptions: [CodeFunction] = []
   private(set) var tables: [CompiledCode.MethodTable] = []
   private(set) var all: [CodeFunction] = []
-  private(set) lazy var hasImpureClosureValue: Bool = reached(from: closureValues).contains(where: \.changesCaptures)
+  private(set) lazy var hasImpureClosureValue: Bool = findImpureClosureValue()
 
   private let specification: Substring
   private var seen: Set<CodeFunction> = []

@@ -35,8 +35,15 @@ package struct Drafts {
 
   package func discard() { ce_discard_drafts(handle) }
 
+  /// Fetches the collections of some unpacked states, which are about to be decoded.
+  package func prefetch(_ states: UnsafePointer<UInt64>, count: Int, words: Int) {
+    for index in 0..<count { for offset in offsets { ce_prefetch_place(states[index &* words &+ offset / 8]) } }
+    for index in 0..<count { for offset in offsets { ce_prefetch_content(states[index &* words &+ offset / 8]) } }
+  }
+
   /// Adds the collections of some unpacked states to the pool.
   package func keep(_ states: UnsafePointer<UInt64>, count: Int, words: Int, omitted: UnsafePointer<Bool>? = nil) {
+    if count > 1 { ce_prefetch_drafts(handle) }
     for index in 0..<count where omitted?[index] != true {
       let state = UnsafeRawPointer(states + index &* words)
       for offset in offsets {

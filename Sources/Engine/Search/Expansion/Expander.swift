@@ -86,6 +86,7 @@ final class Expander<Store: StateStore> {
     }
 
     packing.unpack(block.packedSources, into: block.sources, count: count)
+    workspace.drafts?.prefetch(block.sources, count: count, words: packing.stateWords)
     if let status = worker.selection?.status { status.pointee.isSelecting = status.pointee.isReducing }
     workerState.pointee.sourceCount = count
     workerState.pointee.action = 0

@@ -8,6 +8,9 @@ struct ExplicitCosts {
   private typealias Costs = (state: Double, action: Double, step: Double)
 
   private static var withStepCache: Costs { (6, 0, 2) }
+  private static var withTables: Costs { (1, 0, 0.25) }
+  /// A clock decides between the two caches, so the estimate must not depend on that choice.
+  private static var withEitherCache: Costs { (3, 0, 1) }
 
   private let search: Costs
   /// The check of a temporal or `possible` property takes all steps again.
@@ -16,14 +19,19 @@ struct ExplicitCosts {
   private let actionCount: Double
   private let runsAllCode: Bool
   private let hasStepCache: Bool
+  private let learnsSameSteps: Bool
 
-  init(_ system: TransitionSystem, checkCount: Int) {
+  /// - Parameter mayUseTables: Whether the search tries the transition cache, which then comes before the step cache.
+  init(_ system: TransitionSystem, mayUseTables: Bool, checkCount: Int) {
     self.checkCount = Double(checkCount)
     hasStepCache = system.suitsStepCache
+    learnsSameSteps = hasStepCache && !mayUseTables
     runsAllCode = !system.reductions.observedSets.isEmpty
     actionCount = Double(system.actions.count)
-    // A search of bounded types has the transition cache.
-    search = runsAllCode ? (6, 3, 12) : hasStepCache ? Self.withStepCache : (1, 0, 0.25)
+    search =
+      if runsAllCode { (6, 3, 12) } else if learnsSameSteps { Self.withStepCache } else if hasStepCache {
+        Self.withEitherCache
+      } else { Self.withTables }
     // The check cannot use the step cache, and the transition cache often does not pay for a model with a network.
     check = runsAllCode ? search : hasStepCache ? (0, 8, 2) : (0, 4, 1)
   }
@@ -42,6 +50,10 @@ struct ExplicitCosts {
 
   /// What the explicit search would need for the states that the sets have found.
   func savedWork(by sets: NetworkSetSearch, _ counters: SearchCounters) -> Double {
+    // The first cores have few states in any model. If later ones do too, the sets only run the same code more slowly.
+    if runsAllCode && sets.coreCount > 1_000 && sets.stateCount < 2 * sets.coreCount && sets.work.earlier == 0 {
+      return 0
+    }
     let states = Double(sets.stateCount) + Double(sets.knownStateCount ?? 0) / 4
     // The step cache cannot remember a predicate over messages, so it runs such code in every state.
     let uncached = hasStepCache ? 15 * Double(sets.filteringPartCount) : 0
@@ -50,7 +62,7 @@ struct ExplicitCosts {
 
   /// The work of the sets that the explicit search has too, because the step cache learns the same steps.
   func sharedWork(with sets: NetworkSetSearch) -> Double {
-    hasStepCache && sets.work.earlier == 0 ? Double(sets.learningWork) : 0
+    learnsSameSteps && sets.work.earlier == 0 ? Double(sets.learningWork) : 0
   }
 
   /// Whether the search is so large that the sets are worth trying. A small search stays explicit even if its states are

@@ -46,7 +46,7 @@ final class NetworkSetSupervisor {
   private let control: UnsafeMutablePointer<SearchControl>
   private let needsPaths: Bool
   private lazy var costs: ExplicitCosts = ExplicitCosts(
-    setup.system, checkCount: (liveness?.properties.count ?? 0) + setup.system.properties.count { $0.kind == .possible }
+    setup.system, mayUseTables: setup.plan.isOn(.tables), checkCount: (liveness?.properties.count ?? 0) + setup.system.properties.count { $0.kind == .possible }
   )
   /// The function that the current turn calls regularly.
   private var pause: (NetworkSetSearch, Check?) -> Void = { _, _ in }

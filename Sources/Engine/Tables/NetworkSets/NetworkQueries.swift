@@ -25,6 +25,7 @@ final class NetworkQueries {
     case countAfterSending = "counts the messages of a growing network after it has changed"
     case useAfterUpdate = "reads or changes the messages of a network after updateAll"
     case updateOfLink = "changes the link of a message, or the message that it receives from a FIFO network"
+    case orderOfLink = "loops over a FIFO network, or calls its filter"
     case tooManySets = "derives too many different sets from a set of messages"
     case tooManyMessages = "makes more than 16,383 different messages"
     case inexactEquality = "puts values into a set that == does not tell apart by their bytes"
@@ -62,6 +63,8 @@ final class NetworkQueries {
   private let list: FlatList<UInt16> = FlatList()
   private let unsurveyed: FlatList<UInt16> = FlatList()
   private var hasList: Bool = false
+  /// The messages that a loop has yet to get.
+  private let listed: FlatList<UInt16> = FlatList()
   private let views: FlatList<View> = FlatList()
 
   var probe: PredicateProbe = PredicateProbe()
@@ -98,7 +101,7 @@ final class NetworkQueries {
   }
 
   deinit {
-    for list in [list, unsurveyed, excluded] { list.deallocate() }
+    for list in [list, unsurveyed, excluded, listed] { list.deallocate() }
     matches.deallocate()
     changes.deallocate()
     update.deallocate()
@@ -278,11 +281,31 @@ final class NetworkQueries {
       requireDistinctMessages(transport, shown: value)
       return answer(matching, isExact: true)
     case CE_FILTER_REMOVE: return Int(transport & 15 | sealAfterRemoval(from: view(sealedAs: transport), shown: value))
+    case CE_FILTER_LIST: listMessages(of: endPredicate(on: view(sealedAs: transport)), transport)
+    case CE_FILTER_LIST_ALL: listMessages(of: visibleMessages(in: view(sealedAs: transport)), transport)
+    case CE_FILTER_NEXT_LISTED:
+      guard let message = listed.elements.last else { return 0 }
+      listed.truncate(to: listed.count - 1)
+      return Int(bitPattern: messages.bytes(of: message))
     case CE_FILTER_WILL_UPDATE: isUpdating = true
     case CE_FILTER_UPDATED: noteUpdate(to: UnsafeRawPointer(bitPattern: value).unsafelyUnwrapped, transport)
     default: return Int(transport & 15 | sealAfterUpdate(of: transport, shown: value))
     }
     return 0
+  }
+
+  /// Conditions only count messages, so they cannot tell the orders of a link apart.
+  private func listMessages(of filter: UInt32, _ transport: UInt8) {
+    if MessageNumbers.Order(transport: transport) == .fifo { refuse(.orderOfLink) }
+    if probe.isRunning { refuse(.nesting) }
+    listed.removeAll()
+    guard answer(filter, isExact: true) > 0 else { return }
+    for message in witness.elements where filters[filter].contains(message) {
+      listed.append(message)
+      filters.list(message)
+      _ = answer(filters.takeListed(), isExact: true)
+    }
+    evaluationCount &+= 4 &* listed.count
   }
 
   private func beginPredicate(on view: View, caller: Int) {

@@ -150,7 +150,7 @@ final class SetLearner {
       giveUp(because: part(of: job), "puts the message that it receives back on a FIFO network")
       return false
     case .needsWholeState:
-      let reason = queries.refusal?.rawValue ?? "loops over a network, or uses it as a whole"
+      let reason = queries.refusal?.rawValue ?? "uses a network as a whole"
       let part = parts.lastPart.pointee
       queries.beginRun()
       giveUp(because: part, reason, frames: runner.frames(of: job))

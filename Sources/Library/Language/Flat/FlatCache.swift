@@ -8,7 +8,7 @@ import DistCheckRuntime
 /// on one block. They get a little memory of their own, so that they stay in the processor's cache. Their entries occur
 /// in many states, and are kept for longer.
 struct FlatCache {
-  private static var fieldBytes: Int { 1 << 20 }
+  private static var fieldBytes: Int { 1 << 18 }
 
   /// A table in which each key has one slot, and a new key replaces an old one.
   struct Memo {
@@ -36,7 +36,7 @@ struct FlatCache {
   }
 
   /// The handle for the number in a state's field.
-  let fields: Memo = Memo(count: 1 << 12)
+  let fields: Memo = Memo(count: 1 << 11)
   /// The address of the decoded element for the place of an entry.
   let elements: Memo = Memo(count: 1 << 14)
   /// The number for a set that is a mask.

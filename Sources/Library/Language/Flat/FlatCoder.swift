@@ -61,6 +61,23 @@ struct FlatCodec {
     UnsafeMutableRawPointer(mutating: decoded + 1).assumingMemoryBound(to: ce_place.self)
   }
 
+  /// Nil for a mask, and for an observed set.
+  @inline(__always)
+  static func contents(of handle: UInt64) -> UnsafePointer<ce_flat>? {
+    handle & (maskFlag | ObservedSet.flag) == 0 ? UnsafePointer(bitPattern: UInt(handle)) : nil
+  }
+
+  /// True only if two collections have the same elements. It may be false although they do; see `ImageCodec.areAlike`.
+  func areAlike(_ left: UInt64, _ right: UInt64) -> Bool {
+    if left == right { return true }
+    guard let first = Self.contents(of: left)?.pointee, let second = Self.contents(of: right)?.pointee,
+      first.count == second.count, first.flags | second.flags == 0
+    else { return false }
+    return (0..<first.count).allSatisfy {
+      element.areAlike(first.elements + $0 &* element.stride, second.elements + $0 &* element.stride)
+    }
+  }
+
   // MARK: Encoding
 
   @inline(__always)
@@ -110,17 +127,21 @@ struct FlatCodec {
     let placesSize = Int(CE_MOST_LISTED) * MemoryLayout<ce_place>.size
     return withUnsafeTemporaryAllocation(byteCount: placesSize, alignment: 8) { buffer in
       let places = buffer.baseAddress.unsafelyUnwrapped.assumingMemoryBound(to: ce_place.self)
+      // The entries from a sorted origin come first, and stay in their order. The others fill the list from its end.
+      let keepsOrder = isSorted && origin?.pointee.contents.keys == 0
+      var keptCount = 0
       var next = 0
       for index in 0..<count {
         let value = elements + index &* stride
         if let origin, let found = position(of: value, in: origin, from: next) {
-          places[index] = Self.places(of: origin)[found]
+          places[keepsOrder ? keptCount : index] = Self.places(of: origin)[found]
+          keptCount &+= 1
           next = found &+ 1
         } else {
-          places[index] = entry(of: value, cache)
+          places[keepsOrder ? count &- 1 &- (index &- keptCount) : index] = entry(of: value, cache)
         }
       }
-      if isSorted { ce_sort_entries(places, count, stride) }
+      if isSorted { ce_sort_entries(places, keepsOrder ? keptCount : 0, count, stride) }
       return PooledContent(entries: places, count: count, stride: stride, mayBeDraft: mayBeDraft).number
     }
   }

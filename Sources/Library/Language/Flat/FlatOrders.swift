@@ -21,20 +21,21 @@ enum FlatOrders {
 
   @inlinable @inline(__always) static var hasSeenOrder: Bool { current.pointee.isSeen }
 
-  /// The rounds for the latest evaluation. The rotations and their mirror images put each element in each position, and
-  /// any three elements in all six orders.
-  static var rounds: [Int] {
+  /// Whether a test holds in all rounds for the latest evaluation. The rotations and their mirror images put each element
+  /// in each position, and any three elements in all six orders.
+  private static func holdsInAllRounds(_ test: (_ round: Int) -> Bool) -> Bool {
     let count = current.pointee.largest
     let rotations = count <= 2 ? 1 : min(count, mostRotations)
-    let rounds = (1..<2 * rotations).map { $0 / 2 * count / rotations * 2 + $0 % 2 }
     // Equal sets need not have the same order.
-    return rounds + (current.pointee.walks > 1 ? [-1] : [])
+    let hasSeveralWalks = current.pointee.walks > 1
+    return (1..<2 * rotations).allSatisfy { test($0 / 2 * count / rotations * 2 + $0 % 2) }
+      && (!hasSeveralWalks || test(-1))
   }
 
   /// Ends the evaluation with an error unless each round gives the same result. The reference explains that error.
   @inline(never)
   static func confirm(_ isSame: (_ round: Int) -> Bool) {
-    if !rounds.allSatisfy(isSame) {
+    if !holdsInAllRounds(isSame) {
       evaluationFailure("its result depends on the iteration order of a Set or a Dictionary")
     }
   }
@@ -66,10 +67,32 @@ enum FlatOrders {
   @usableFromInline @inline(never)
   static func excuse(_ result: @autoclosure () -> [UInt64], repeating: () -> [UInt64]) {
     let expected = result()
+    excuse { repeating() == expected }
+  }
+
+  /// The same for an effect, which `repeating` runs on a new copy of the state, and passes to its argument.
+  @usableFromInline @inline(never)
+  static func excuse(_ successor: UnsafeRawPointer, _ type: Any.Type, repeating: ((UnsafeRawPointer) -> Void) -> Void) {
+    let codec = ImageCodec.of(type)
+    excuse {
+      var isAlike = false
+      repeating { isAlike = codec.areAlike(successor, $0) }
+      return isAlike
+    }
+    guard hasSeenOrder else { return }
+
+    excuse(sortedImages(of: successor, count: 1, type)) {
+      var image: [UInt64] = []
+      repeating { image = sortedImages(of: $0, count: 1, type) }
+      return image
+    }
+  }
+
+  private static func excuse(ifSame isSame: () -> Bool) {
     var seen = current.pointee
-    seen.isSeen = rounds.contains { round in
+    seen.isSeen = !holdsInAllRounds { round in
       begin(round: round)
-      return repeating() != expected
+      return isSame()
     }
     current.pointee = seen
   }
@@ -80,7 +103,8 @@ enum FlatOrders {
     let earlier = current.pointee
     defer { current.pointee = earlier }
     current.pointee.isSeen = false
-    _ = sortedImages(of: value, count: 1, type)
+    let codec = ImageCodec.of(type)
+    withScratch(codec.size) { codec.writeImage(of: value, to: $0, .current) }
     return hasSeenOrder
   }
 

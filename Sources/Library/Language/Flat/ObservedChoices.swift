@@ -34,6 +34,20 @@ struct ObservedChoices {
     return all
   }
 
+  /// Whether the elements are known to be stored in the order of `sortedByContent`.
+  @inlinable @inline(__always)
+  func isRanked<Elements>(_ all: Elements) -> Bool {
+    elementType != nil && withUnsafePointer(to: all) { Self.isRanked(setAt: $0) }
+  }
+
+  /// This relies on the fact that the pool sorts a set in the same way. `FlatComparison` compares the ordinals.
+  @usableFromInline @inline(never)
+  static func isRanked(setAt address: UnsafeRawPointer) -> Bool {
+    let handle = address.load(as: UInt64.self)
+    guard let contents = FlatCodec.contents(of: handle) else { return ObservedSet(handle: handle) == nil }
+    return contents.pointee.origin == contents
+  }
+
   /// Whether the search only wants to know that the guard of this choice is true.
   @inlinable @inline(__always)
   func isOnlyScreened(_ position: Int) -> Bool {

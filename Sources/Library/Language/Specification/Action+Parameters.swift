@@ -271,43 +271,6 @@ extension Action {
   }
 }
 
-/// Writes bytes that identify a value within its type. A value of a finite type is identified by its ordinal, just as
-/// it is when a parameter ranges over the whole type.
-@usableFromInline
-struct ValueIdentity<T> {
-  private let ordinal: ((UnsafeRawPointer) -> Int)?
-  private let holdsHandles: Bool
-
-  @usableFromInline @inline(never)
-  init() {
-    ordinal = (T.self as? any Finite.Type)?.readOrdinal
-    holdsHandles = Handles.occur(in: T.self)
-  }
-
-  /// Returns the number of bytes written.
-  @usableFromInline @inline(never)
-  func write(_ value: T, to bytes: UnsafeMutableRawPointer) -> Int {
-    if holdsHandles {
-      withMemory(of: value) { Images.write($0, T.self, to: bytes) }
-      return MemoryLayout<T>.size
-    }
-    guard let ordinal else { return DistCheckLanguage.write(value, to: bytes) }
-    return DistCheckLanguage.write(UInt64(withMemory(of: value) { ordinal($0) }), to: bytes)
-  }
-
-  var size: Int { ordinal == nil ? MemoryLayout<T>.size : 8 }
-
-  /// The value that some bytes identify.
-  func read(_ bytes: UnsafeRawPointer) -> T {
-    guard ordinal != nil, let finite = T.self as? any Finite.Type else { return loadImage(bytes) }
-    return finite.value(Int(truncatingIfNeeded: bytes.loadUnaligned(as: UInt64.self)), as: T.self)
-  }
-
-  /// Returns the number of bytes written, or -1 if the value is nil.
-  @inlinable
-  func write(_ value: T?, to bytes: UnsafeMutableRawPointer) -> Int { value.map { write($0, to: bytes) } ?? -1 }
-}
-
 extension Finite {
   package static func value<P>(_ ordinal: Int, as _: P.Type) -> P { Self(uncheckedOrdinal: ordinal) as! P }
 

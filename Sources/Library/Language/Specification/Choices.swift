@@ -28,6 +28,9 @@ struct ConstantChoices<Element> {
     var parameter = ChosenParameter { _, ordinal in self[ordinal / period] }
     parameter.isConstant = true
     let identity = ValueIdentity<Element>()
+    parameter.write = { [writer = identity.writer, values = UnsafeRawPointer(first), count, stride = MemoryLayout<Element>.stride] _, ordinal, bytes in
+      writer.write(values + ordinal / period % count * stride, to: bytes)
+    }
     parameter.domain = .init(count: count, size: identity.size, substitute: count > 0 ? substitution(identity) : nil)
     return parameter
   }
@@ -89,12 +92,12 @@ private func sort(_ elements: UnsafeMutableRawPointer, count: Int, _ codec: Imag
 
 @usableFromInline @inline(never)
 func rankByContent(
-  _ positions: inout [Int], from start: Int, among elements: UnsafeRawPointer, count: Int, _ type: Any.Type
+  _ positions: UnsafeMutableBufferPointer<Int>, among elements: UnsafeRawPointer, count: Int, _ type: Any.Type
 ) {
   let cache = ValueCache.current
   withKeys(of: elements, count: count, cache.codec(of: type), cache) { keys, keySize in
-    guard positions.count - start > 4 else {
-      for index in start..<positions.count {
+    guard positions.count > 4 else {
+      for index in positions.indices {
         positions[index] = rank(of: positions[index], among: keys, count: count, size: keySize)
       }
       return
@@ -102,7 +105,7 @@ func rankByContent(
     ce_sort_elements(keys, count, keySize)
     withUnsafeTemporaryAllocation(of: Int.self, capacity: count) { ranks in
       for rank in 0..<count { ranks[keys.load(fromByteOffset: rank * keySize, as: Int.self)] = rank }
-      for index in start..<positions.count { positions[index] = ranks[positions[index]] }
+      for index in positions.indices { positions[index] = ranks[positions[index]] }
     }
   }
 }
@@ -167,7 +170,7 @@ private func withKeys(
 struct ChosenParameter {
   let type: Any.Type
   let describe: (UnsafeRawPointer, Int) -> Value?
-  let write: (UnsafeRawPointer, Int, UnsafeMutableRawPointer) -> Int
+  @usableFromInline var write: (UnsafeRawPointer, Int, UnsafeMutableRawPointer) -> Int
   /// Whether the argument depends only on the ordinal.
   var isConstant: Bool = false
   /// Set if the parameter's values are the same in every state.
@@ -180,6 +183,14 @@ struct ChosenParameter {
     type = T.self
     describe = { value($0, $1).map { Value(describing: $0) } }
     write = { identity.write(value($0, $1), to: $2) }
+  }
+
+  /// The same, with code for this type. The `StepSample` identifies the element that each step has chosen.
+  @inlinable @inline(__always)
+  static func element<T>(_ value: @escaping (_ state: UnsafeRawPointer, _ ordinal: Int) -> T?) -> Self {
+    var parameter = Self(value)
+    parameter.write = { [identity = ValueIdentity<T>()] in identity.write(value($0, $1), to: $2) }
+    return parameter
   }
 
   /// The parameter that identifies the process that runs a line. There is no such parameter for a `Single` process.

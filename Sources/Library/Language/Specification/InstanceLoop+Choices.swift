@@ -14,7 +14,7 @@ extension InstanceLoop {
     _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?, owners: Int,
     _ ownerParameters: [ChosenParameter],
     describing: (@escaping (UnsafeRawPointer, Int) -> Elements.Element?) -> [ChosenParameter] = {
-      [ChosenParameter($0)]
+      [ChosenParameter.element($0)]
     },
     observed: ObservedChoices = ObservedChoices(of: Elements.self),
     elements: @escaping (UnsafePointer<State>, _ owner: Int) -> Elements,
@@ -35,7 +35,8 @@ extension InstanceLoop {
     func count(_ all: [[Elements.Element]]) -> Int { instances(owners, all.reduce(0) { max($0, $1.count) }) }
     let chosen = describing { source, k in
       guard isCollection, !lookup.isActive else { return choices(source, k % owners).dropFirst(k / owners).first }
-      return collection(source, k % owners).flatMap { element(ofRank: k / owners, among: $0) }
+      guard let all = collection(source, k % owners) else { return nil }
+      return observed.isRanked(all) ? element(at: k / owners, among: all) : element(ofRank: k / owners, among: all)
     }
 
     var table = ActionTable(
@@ -43,7 +44,9 @@ extension InstanceLoop {
       instanceCount: { source in count((0..<owners).map { choices(source, $0) }) },
       expand: { source, buffer, first, limit in
         if isCollection && first == 0 && limit == .max && buffer.pointee.room > 0 {
-          return exploreAll(source, buffer, owners: owners, isFlat: isFlat, observed, elements, isEnabled, effect)
+          return withUnsafeTemporaryAllocation(byteCount: 1_024, alignment: 16) { memory in
+            exploreAll(source, buffer, owners: owners, isFlat: isFlat, observed, memory, elements, isEnabled, effect)
+          }
         }
         // One instance needs only its owner's collection. A few others are listed too, so that the first instance
         // reports their evaluation errors, as stored replay tokens expect.
@@ -66,14 +69,19 @@ extension InstanceLoop {
   @inlinable @inline(__always)
   static func exploreAll<Elements: Sequence>(
     _ source: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, owners: Int, isFlat: Bool,
-    _ observed: ObservedChoices, _ elements: (UnsafePointer<State>, _ owner: Int) -> Elements,
+    _ observed: ObservedChoices, _ memory: UnsafeMutableRawBufferPointer,
+    _ elements: (UnsafePointer<State>, _ owner: Int) -> Elements,
     _ isEnabled: (UnsafePointer<State>, _ owner: Int, Elements.Element) -> Bool,
     _ effect: (UnsafeMutablePointer<State>, UnsafePointer<State>, _ owner: Int, Elements.Element) -> Void
   ) -> Int {
     let state = source.assumingMemoryBound(to: State.self)
     // Each ordinal is first a position in the owner's collection.
-    var ordinals: [Int] = []
-    var enabled: [Elements.Element] = []
+    var ordinals = ShortList<Int>(in: memory[..<256])
+    var enabled = ShortList<Elements.Element>(in: memory[256...])
+    defer {
+      ordinals.deallocate()
+      enabled.deallocate()
+    }
     for owner in 0..<owners {
       let outer = FlatOrders.beginPart(if: isFlat)
       guard let all = observed.among({ elements(state, owner) }) else { continue }
@@ -86,10 +94,6 @@ extension InstanceLoop {
       var iterator = FlatOrders.ignoringOrder(if: isFlat) { all.makeIterator() }
       while let choice = iterator.next() {
         if isEnabled(state, owner, choice) && !observed.isOnlyScreened(count) {
-          if enabled.isEmpty {
-            ordinals.reserveCapacity(8)
-            enabled.reserveCapacity(8)
-          }
           ordinals.append(count)
           enabled.append(choice)
         }
@@ -98,28 +102,25 @@ extension InstanceLoop {
       guard enabled.count > start else { continue }
 
       _ = instances(owners, count)
-      if count > 1 {
-        FlatOrders.ignoringOrder(if: isFlat) { rankByContent(&ordinals, from: start, among: all, count: count) }
+      let own = UnsafeMutableBufferPointer(start: ordinals.base + start, count: ordinals.count &- start)
+      if count > 1 && !observed.isRanked(all) {
+        FlatOrders.ignoringOrder(if: isFlat) { rankByContent(own, among: all, count: count) }
       }
-      for index in start..<ordinals.count { ordinals[index] = ordinals[index] &* owners &+ owner }
+      for index in own.indices { own[index] = own[index] &* owners &+ owner }
     }
 
-    return enabled.isEmpty
-      ? -1
-      : inAscendingOrder(ordinals) { index in
-        let ordinal = ordinals[index]
-        return explore(
-          source, buffer, ordinal, ordinal &+ 1, count: .max, isEnabled: { _, _ in true },
-          effect: { s, old, _ in
-            let outer = FlatOrders.beginPart(if: isFlat)
-            effect(s, old, ordinal % owners, enabled[index])
-            FlatOrders.endPart(of: outer) {
-              excuseEffect(from: old, to: s, choice: enabled[index]) {
-                effect($0, old, ordinal % owners, enabled[index])
-              }
-            }
-          })
-      }
+    guard enabled.count > 0 else { return -1 }
+    return inAscendingOrder(ordinals.base, count: ordinals.count) { [choices = enabled.base] ordinal, index in
+      explore(
+        source, buffer, ordinal, ordinal &+ 1, count: .max, isEnabled: { _, _ in true },
+        effect: { s, old, _ in
+          let outer = FlatOrders.beginPart(if: isFlat)
+          effect(s, old, ordinal % owners, choices[index])
+          FlatOrders.endPart(of: outer) {
+            excuseEffect(from: old, to: s, choice: choices[index]) { effect($0, old, ordinal % owners, choices[index]) }
+          }
+        })
+    }
   }
 }
 
@@ -131,20 +132,20 @@ func excuseEffect<State, Choice>(
 ) {
   // An array in the choice may have the order of a set, and only a new listing would change that.
   guard !withUnsafePointer(to: choice, { FlatOrders.seesOrder(in: $0, Choice.self) }) else { return }
-  FlatOrders.excuse(sortedImages(of: successor, count: 1, State.self)) {
+  FlatOrders.excuse(successor, State.self) { compare in
     var state = source.pointee
-    return withUnsafeMutablePointer(to: &state) { copy in
+    withUnsafeMutablePointer(to: &state) { copy in
       effect(copy)
-      return sortedImages(of: copy, count: 1, State.self)
+      compare(copy)
     }
   }
 }
 
 /// Replaces positions in a collection by the ranks that `sortedByContent` gives their elements.
 @inlinable
-func rankByContent<Elements: Sequence>(_ positions: inout [Int], from start: Int, among all: Elements, count: Int) {
+func rankByContent<Elements: Sequence>(_ positions: UnsafeMutableBufferPointer<Int>, among all: Elements, count: Int) {
   withCopies(of: all, count: count) {
-    rankByContent(&positions, from: start, among: $0.baseAddress!, count: $0.count, Elements.Element.self)
+    rankByContent(positions, among: $0.baseAddress!, count: $0.count, Elements.Element.self)
   }
 }
 
@@ -156,6 +157,14 @@ func sortedImages<Elements: Sequence>(of all: Elements) -> [UInt64] {
       copies.baseAddress.map { sortedImages(of: $0, count: copies.count, Elements.Element.self) } ?? []
     }
   }
+}
+
+/// The element at a stored position of a flat collection, if there is one.
+@inlinable @inline(__always)
+func element<Elements: Sequence>(at position: Int, among all: Elements) -> Elements.Element? {
+  var iterator = FlatOrders.ignoringOrder(if: true) { all.makeIterator() }
+  for _ in 0..<position { _ = iterator.next() }
+  return iterator.next()
 }
 
 /// The element of a collection that `sortedByContent` would put at an index, if there is one.
@@ -183,15 +192,17 @@ func withCopies<Elements: Sequence, Result>(
   }
 }
 
-/// Calls the body with the index of each number, until it returns a result that is not negative.
+/// Calls the body with each number and its index, until it returns a result that is not negative. The numbers are lost.
 @usableFromInline @inline(never)
-func inAscendingOrder(_ numbers: [Int], _ body: (Int) -> Int) -> Int {
-  withUnsafeTemporaryAllocation(of: Int.self, capacity: numbers.count) { order in
-    for index in numbers.indices { order[index] = numbers[index] << 30 | index }
-    ce_sort_elements(order.baseAddress, numbers.count, MemoryLayout<Int>.size)
-    for key in order {
-      if case let result = body(key & (1 << 30 - 1)), result >= 0 { return result }
-    }
-    return -1
+func inAscendingOrder(_ numbers: UnsafeMutablePointer<Int>, count: Int, _ body: (Int, _ index: Int) -> Int) -> Int {
+  var isSorted = true
+  for index in 0..<count {
+    numbers[index] = numbers[index] << 30 | index
+    if index > 0 && numbers[index] < numbers[index &- 1] { isSorted = false }
   }
+  if !isSorted { ce_sort_elements(numbers, count, MemoryLayout<Int>.size) }
+  for key in UnsafeBufferPointer(start: numbers, count: count) {
+    if case let result = body(key >> 30, key & (1 << 30 - 1)), result >= 0 { return result }
+  }
+  return -1
 }

@@ -10,7 +10,7 @@ extension Network {
   ///   s.network.updateAll { $0.age += 1 }
   /// }
   /// ```
-  /// The messages of a link keep their order. Unlike a loop over the network, this method works with network sets.
+  /// The messages of a link keep their order. With network sets, this is much faster than a loop over the network.
   @inlinable
   public mutating func updateAll(_ change: (inout Message) -> Void) {
     if _slowPath(markedTransport.isSealed) {

@@ -213,14 +213,6 @@ public typealias UnboundedNetwork<Message: NetworkMessage> = Network<32, Message
 
 extension Network: BitwiseCopyable where Message: BitwiseCopyable {}
 
-extension Network: Sequence {
-  @inlinable
-  public func makeIterator() -> ElementIterator<capacity, Message> {
-    markedTransport.allowLooking()
-    return ElementIterator(elements)
-  }
-}
-
 extension Network: Choosable {
   @inlinable
   public var choiceCount: Int {

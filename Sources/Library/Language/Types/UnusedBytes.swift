@@ -117,7 +117,7 @@ enum UnusedBytes {
   }
 
   @inlinable
-  static func unusedBytes<T>(of type: T.Type) -> Blanks? {
+  static func unusedBytes(of type: Any.Type) -> Blanks? {
     if let entry = ce_find_type(unsafeBitCast(type, to: UnsafeRawPointer.self)) {
       return entry.pointee.blanks.map { Blanks(at: $0) }
     }

@@ -275,6 +275,30 @@ package struct ImageCodec {
       && (size == 8 || memcmp(left, right, size) == 0)
   }
 
+  /// Compares two values of flat code without encoding them. True only if they have the same content. It is false, for
+  /// example, if two sets store the same elements in different orders.
+  func areAlike(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Bool {
+    if memcmp(left, right, size) == 0 { return true }
+    return withScratch(2 &* stride) { first in
+      let second = first + stride
+      first.copyMemory(from: left, byteCount: size)
+      second.copyMemory(from: right, byteCount: size)
+      for site in table.pointee.sites {
+        // Unused slots hold no values that could be compared.
+        guard site.slot == nil, site.size >= 8 else { return false }
+        if Self.areSame(left + site.offset, right + site.offset, size: site.size) { continue }
+        let handle = left.loadUnaligned(fromByteOffset: site.offset, as: UInt64.self)
+        guard let flat = site.coder.pointee.flat,
+          flat.areAlike(handle, right.loadUnaligned(fromByteOffset: site.offset, as: UInt64.self))
+        else { return false }
+        second.storeBytes(of: handle, toByteOffset: site.offset, as: UInt64.self)
+      }
+      unusedBytes?.clearAll(first)
+      unusedBytes?.clearAll(second)
+      return memcmp(first, second, size) == 0
+    }
+  }
+
   /// Encodes a value into `size` bytes. Two values get the same bytes if and only if they have the same content.
   func writeCanonicalImage(of value: UnsafeRawPointer, to image: UnsafeMutableRawPointer, _ cache: ValueCache) {
     writeImage(of: value, to: image, cache)
