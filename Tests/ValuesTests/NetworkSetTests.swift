@@ -34,12 +34,12 @@ import Testing
 
   private func check(
     _ system: TransitionSystem, bounds: Bounds = Bounds(), witnesses: Set<String> = [], facts: CodeFacts? = nil,
-    _ adjust: (inout NetworkSetOptions) -> Void
+    threads: Int = 1, _ adjust: (inout NetworkSetOptions) -> Void
   ) -> CheckResult {
     var system = system.withoutHiddenInputTest
     // Only the command reads the code. With no facts against it, a predicate is left to the tests of the sets.
     system.codeFacts = facts
-    var options = SearchOptions(threads: 1)
+    var options = SearchOptions(threads: threads)
     options.tables.use = .never
     options.checksLiveness = false
     options.networkSets.use = .always
@@ -92,6 +92,31 @@ import Testing
       verdicts.insert(explicit.verdict)
     }
     #expect(Scale.isSmall || 4 * sweeps > seeds.count && verdicts.count == 4, "\(sweeps) sweeps, \(verdicts)")
+  }
+
+  @Test func threadsChangeNeitherTheCountsNorTheCounterexample() throws {
+    let seeds = Scale.first(small: 3, ci: 40, of: 0..<500)
+    var sharedCount = 0
+    for seed in seeds {
+      func result(threads: Int) throws -> CheckResult {
+        check(try randomSystem(seed: seed), threads: threads) { options in
+          options.leastSharedCores = 1 + seed / 4 % 3
+          options.workPerRound = [1, 300][seed / 2 % 2]
+          options.maxWorkPerSharedCore = .max
+          options.leastCollected = [1, 3, 1_000][seed / 3 % 3]
+          options.leastWalkedSteps = 40
+        }
+      }
+      let alone = try result(threads: 1)
+      let shared = try result(threads: 2 + seed % 3 / 2)
+
+      #expect(Outcome(shared, hasOrder: false) == Outcome(alone, hasOrder: false), "seed \(seed)")
+      #expect(shared.counterexample?.token == alone.counterexample?.token, "seed \(seed)")
+      #expect(shared.facts.networkSets?.obstacle == nil, "seed \(seed)")
+      #expect(shared.facts.networkSets?.cores == alone.facts.networkSets?.cores, "seed \(seed)")
+      if shared.facts.networkSets?.threads ?? 1 > 1 { sharedCount += 1 }
+    }
+    #expect(Scale.isSmall || 2 * sharedCount > seeds.count, "\(sharedCount) searches were shared")
   }
 
   // MARK: Closed formulas

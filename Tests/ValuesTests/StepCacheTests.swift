@@ -1,4 +1,5 @@
 import DistCheck
+import DistCheckRuntime
 import TestSupport
 import Testing
 
@@ -44,6 +45,11 @@ import Testing
       let stopped = Checker(system, bounds: Bounds(maxDepth: 4), options: options, wantedWitnesses: witnesses).check()
       guard stopped.stopReason == .maxDepth, stopped.verdict == .inconclusive else { return stopped }
       defer { withExtendedLifetime(workspace) {} }
+      #expect(
+        try (CheckpointReader(folder: folder).format == .stepCache)
+          == (stopped.facts.stepCache.map { $0.givenUp == nil } ?? false))
+      // The keys of the cache also have to open in a search without it.
+      if seed % 21 == 10 { options.tables = .never }
       return try Checker(system, bounds: bounds, options: options, wantedWitnesses: witnesses).resume(from: folder)
     }
   }

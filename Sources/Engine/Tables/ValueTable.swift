@@ -89,6 +89,9 @@ struct ValueTable {
     return Int(truncatingIfNeeded: hash)
   }
 
+  /// A hash that is independent of the value's slot in the index.
+  func hash(of number: Int) -> UInt64 { DistCheckRuntime.hash(hash { values[number &* words.count &+ $0] }.word) }
+
   func words(of number: Int) -> UnsafePointer<UInt64> { UnsafePointer(values + number &* words.count) }
 
   /// Leaves the other bits of the state unchanged.

@@ -174,7 +174,9 @@ public struct FlatDictionary<Key: Hashable, Value>: Collection, FlatSequence, ~B
   // MARK: Other dictionaries
 
   @inlinable
-  public func merging<Other: Sequence<(Key, Value)>>(_ other: Other, uniquingKeysWith combine: (Value, Value) throws -> Value)
+  public func merging<Other: Sequence<(Key, Value)>>(
+    _ other: Other, uniquingKeysWith combine: (Value, Value) throws -> Value
+  )
     rethrows -> Self
   {
     var merged = self
@@ -242,7 +244,8 @@ extension FlatDictionary: ExpressibleByDictionaryLiteral {
   }
 
   @inlinable
-  public init<Other: Sequence<(Key, Value)>>(_ entries: Other, uniquingKeysWith combine: (Value, Value) throws -> Value) rethrows
+  public init<Other: Sequence<(Key, Value)>>(_ entries: Other, uniquingKeysWith combine: (Value, Value) throws -> Value)
+    rethrows
   {
     self.init()
     try merge(entries, uniquingKeysWith: combine)

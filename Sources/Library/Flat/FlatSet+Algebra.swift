@@ -44,7 +44,9 @@ extension FlatSet {
     }
   }
 
-  @inlinable public mutating func formIntersection<Other: Sequence<Element>>(_ other: Other) { self = intersection(other) }
+  @inlinable public mutating func formIntersection<Other: Sequence<Element>>(_ other: Other) {
+    self = intersection(other)
+  }
 
   @inlinable @inline(__always)
   public func union<Other: Sequence<Element>>(_ other: Other) -> Self {
@@ -123,7 +125,9 @@ extension FlatSet {
   }
 
   @inlinable
-  public func isStrictSuperset<Other: Sequence<Element>>(of other: Other) -> Bool { Self(other).isStrictSubset(of: self) }
+  public func isStrictSuperset<Other: Sequence<Element>>(of other: Other) -> Bool {
+    Self(other).isStrictSubset(of: self)
+  }
 }
 
 // MARK: Subsets

@@ -137,11 +137,16 @@ import Testing
     try await expect([1801, 3377, 7], resuming: "flat", of: .eighth, optimization: optimization)
   }
 
-  private func expect(_ counts: [Int], resuming kind: String, of release: Release, optimization: String = "never")
-    async throws
-  {
+  /// The same search, in format 5.
+  @Test func resumesASearchWithTheKeysOfTheStepCache() async throws {
+    try await expect([1801, 3377, 7], resuming: "../../../StepCache", of: .eighth, format: 5)
+  }
+
+  private func expect(
+    _ counts: [Int], resuming kind: String, of release: Release, optimization: String = "never", format: UInt64? = nil
+  ) async throws {
     let workspace = try Workspace()
-    try await unpack(kind, of: release, in: workspace)
+    try await unpack(kind, of: release, format: format, in: workspace)
     let outcome = try await release.shell(
       #"distcheck resume "$scratch/saved" --optimize \#(optimization) --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.output.prefix(1000))\(outcome.errors)")
@@ -171,7 +176,8 @@ import Testing
   }
 
   /// Puts a checkpoint into the folder `saved` of a workspace, and its spilled states into `disk`.
-  private func unpack(_ kind: String, of release: Release, in workspace: Workspace) async throws {
+  private func unpack(_ kind: String, of release: Release, format: UInt64? = nil, in workspace: Workspace) async throws
+  {
     let unpacked = try await release.shell(
       """
       set -e; umask 077; cd "../Checkpoints/$1"; mkdir "$scratch/saved" "$scratch/disk"
@@ -179,7 +185,7 @@ import Testing
       if [ -e states.gz ]; then for file in states items; do gzip -dc $file.gz > "$scratch/disk/$file"; done; fi
       """, workspace, arguments: [kind])
     try #require(unpacked.code == 0, "\(unpacked.errors)")
-    try relocate(format: release.checkpointFormat, of: release, in: workspace)
+    try relocate(format: format ?? release.checkpointFormat, of: release, in: workspace)
   }
 
   /// Rewrites the checkpoint in `saved` to refer to the files of this checkout.

@@ -1,8 +1,8 @@
 import Foundation
 
-/// A checkpoint of format 1, 3 or 4, parsed only as far as its stored paths.
+/// A checkpoint of any format, parsed only as far as its stored paths.
 ///
-/// All three formats begin with a magic word, the format number, the notes, the identity words and the spill folder,
+/// All formats begin with a magic word, the format number, the notes, the identity words and the spill folder,
 /// and end with a checksum.
 struct StoredCheckpoint {
   private let words: [UInt64]

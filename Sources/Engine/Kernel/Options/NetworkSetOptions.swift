@@ -13,9 +13,14 @@ package struct NetworkSetOptions: Equatable, Sendable {
   package var firstLassoSearch: Int = 4_000_000
   /// The work that is always allowed for finding a shortest path to a lasso, and for finding the needed fairness.
   package var leastExplanationWork: Int = 2_000_000
+  /// A sweep uses several threads only if a core takes no more work than this.
+  package var maxWorkPerSharedCore: Int = 5_000
 
   // Tests make the following numbers small.
 
+  /// The number of cores from which a sweep uses several threads, and the work of each between two exchanges.
+  package var leastSharedCores: Int = 2_048
+  package var workPerRound: Int = 100_000
   /// The number of nodes below which no garbage is collected.
   package var leastCollected: Int = 1 << 16
   /// A predicate is evaluated on all known messages if there are no more than this.

@@ -32,6 +32,7 @@ package struct NetworkSetStatistics: Equatable, Sendable {
 
   /// Whether some temporal property holds that the cheap rules about cycles could not prove. Only tests read this.
   package var hasUsedFixpoint: Bool = false
+  package var threads: Int = 1
 
   package init(obstacle: Obstacle? = nil) { self.obstacle = obstacle }
 

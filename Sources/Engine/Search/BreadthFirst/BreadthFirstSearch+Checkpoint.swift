@@ -21,7 +21,11 @@ extension BreadthFirstSearch {
     checkpointer.schedule.write { options throws(FileError) in
       try prepareForCheckpoint(in: options.folder)
       func write() throws(FileError) { try checkpointer.write(options) { snapshot } }
-      if let tableSupervisor, tableSupervisor.isOn { try tableSupervisor.withPlainKeys(for: options, write) } else { try write() }
+      if let tableSupervisor, tableSupervisor.isOn {
+        try tableSupervisor.withPlainKeys(for: options, write)
+      } else {
+        try write()
+      }
       stepCacheSupervisor?.trial.skipTime()
     }
   }

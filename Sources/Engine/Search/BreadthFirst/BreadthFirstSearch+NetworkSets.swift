@@ -34,7 +34,7 @@ extension BreadthFirstSearch {
 
     // The tests for determinism and hidden inputs need the steps that only the sets have taken.
     guard sets.status == .finished || liveness?.isViolated == true && !isStopped else { return }
-    for firing in sets.sample.contents.all { workers[0].sampler.offerSteps(of: firing.choice.action, in: firing.state) }
+    for firing in sets.sampledSteps { workers[0].sampler.offerSteps(of: firing.choice.action, in: firing.state) }
     checkSamplesAtEnd()
     gatherFindings()
   }
@@ -48,6 +48,7 @@ extension BreadthFirstSearch {
     var result = CheckResult(system, isFinished ? sets.coverage : explicit.coverage)
     var statistics = NetworkSetStatistics()
     statistics.cores = sets.coreCount
+    statistics.threads = sets.threadCount
     statistics.hasExactDepth = isFinished && sets.depth != nil
     statistics.hasCountedSteps = isFinished
     statistics.hasUsedFixpoint = supervisor.round?.hasUsedFixpoint ?? false

@@ -109,7 +109,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     workerStates = expanders.map(\.workerState)
     peers = connect?(workers)
     liveness = Liveness(setup)
-    networkSetSupervisor = plan.isOn(.networkSets) ? NetworkSetSupervisor(setup, liveness, control) : nil
+    networkSetSupervisor = plan.isOn(.networkSets) ? NetworkSetSupervisor(setup, liveness, control, watchdog) : nil
 
     kept = KeptLevels([Frontier()], entryWords: arena.entryWords)
     findings = Findings(propertyCount: system.properties.count)

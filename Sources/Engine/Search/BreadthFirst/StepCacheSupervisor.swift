@@ -69,7 +69,8 @@ final class StepCacheSupervisor: CacheSupervisor {
   /// Keeps the loaded cache if it is wanted, and has passed its trial before the checkpoint. Returns false if there is
   /// no memory for the plain keys.
   func didLoad(isWanted: Bool) -> Bool {
-    isWanted && trial.resume(storedStates: search.storedStates) || changeKeys(to: .plain, shouldAbort: { false }) || search.isStopped
+    isWanted && trial.resume(storedStates: search.storedStates) || changeKeys(to: .plain, shouldAbort: { false })
+      || search.isStopped
   }
 
   func maintain() {

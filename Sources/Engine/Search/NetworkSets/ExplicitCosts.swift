@@ -60,6 +60,15 @@ struct ExplicitCosts {
     return states * (uncached + wholeWork(counters) / Double(max(1, counters.exploredStates)))
   }
 
+  /// The share of its own work that the explicit search gives to sets that do not pay yet.
+  ///
+  /// - Parameter gain: How many times as fast as the explicit search they have been so far.
+  func trialShare(of sets: NetworkSetSearch, gain: Double) -> Double {
+    // Without a cache, the explicit search costs the same for every state. The sets gain as their cores fill.
+    guard runsAllCode else { return min(gain / 8, 1 / 12) }
+    return min(gain / 4, Double(sets.stateCount) / Double(max(1, sets.coreCount)) / 24, 1 / 4)
+  }
+
   /// The work of the sets that the explicit search has too, because the step cache learns the same steps.
   func sharedWork(with sets: NetworkSetSearch) -> Double {
     learnsSameSteps && sets.work.earlier == 0 ? Double(sets.learningWork) : 0

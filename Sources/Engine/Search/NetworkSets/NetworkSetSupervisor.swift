@@ -29,8 +29,8 @@ final class NetworkSetSupervisor {
   /// The temporal or `possible` property that the sets are checking, and how many sets they have looked at.
   typealias Check = (property: Int, visits: Int)
 
-  /// The share of its own work that the explicit search gives to the sets. It is larger the closer they are to paying.
-  private static var trialShares: ClosedRange<Double> { 1 / 64...1 / 12 }
+  /// The share of its own work that the explicit search gives to the sets in any case.
+  private static var leastTrialShare: Double { 1 / 64 }
   /// The sets keep their turn while they need less than this share of the explicit search's work for their states.
   private static var payingShare: Double { 1 / 2 }
   /// With temporal properties, the explicit search gets another level if that keeps it within this share of the work.
@@ -46,8 +46,8 @@ final class NetworkSetSupervisor {
   private let control: UnsafeMutablePointer<SearchControl>
   private let needsPaths: Bool
   private lazy var costs: ExplicitCosts = ExplicitCosts(
-    setup.system, mayUseTables: setup.plan.isOn(.tables), checkCount: (liveness?.properties.count ?? 0) + setup.system.properties.count { $0.kind == .possible }
-  )
+    setup.system, mayUseTables: setup.plan.isOn(.tables), checkCount: checkCount)
+  private let threads: NetworkSetSearch.Threads
   /// The function that the current turn calls regularly.
   private var pause: (NetworkSetSearch, Check?) -> Void = { _, _ in }
   private let options: NetworkSetOptions
@@ -62,8 +62,11 @@ final class NetworkSetSupervisor {
   private lazy var conditions: FairnessConditions = FairnessConditions(setup.system)
   private var nextLassoSearch: Int
 
-  init(_ setup: SearchSetup, _ liveness: Liveness?, _ control: UnsafeMutablePointer<SearchControl>) {
+  init(
+    _ setup: SearchSetup, _ liveness: Liveness?, _ control: UnsafeMutablePointer<SearchControl>, _ watchdog: Watchdog
+  ) {
     self.setup = setup
+    threads = NetworkSetSearch.Threads(count: setup.workerCount, identity: watchdog.identity)
     self.liveness = liveness?.isWanted == true ? liveness : nil
     nextLassoSearch = self.liveness?.hasPeriodicChecks == true ? setup.options.networkSets.firstLassoSearch : .max
     self.control = control
@@ -75,6 +78,11 @@ final class NetworkSetSupervisor {
   /// The statistics for a result of the explicit search. Nil if the sets were never tried.
   var unusedStatistics: NetworkSetStatistics? {
     (obstacle ?? search?.slowness).map { NetworkSetStatistics(obstacle: $0) }
+  }
+
+  /// The number of properties that need the graph of all states.
+  private var checkCount: Int {
+    (liveness?.properties.count ?? 0) + setup.system.properties.count { $0.kind == .possible }
   }
 
   private static var lackOfMemory: NetworkSetStatistics.Obstacle {
@@ -140,7 +148,8 @@ final class NetworkSetSupervisor {
     search = try? NetworkSetSearch(
       setup.system, options, setup.bounds.extent, control, maxBytes: setup.bounds.memory,
       reachedGoals: explicit.reachedGoals, needsPaths: needsPaths,
-      fairness: liveness.map { _ in conditions.condition(of:_:in:) })
+      fairness: liveness.map { _ in conditions.condition(of:_:in:) },
+      threads: liveness == nil && checkCount == 0 ? threads : nil)
     if search == nil { obstacle = NetworkSetStatistics.Obstacle(reason: "there is no memory for them") }
     return search
   }
@@ -149,10 +158,12 @@ final class NetworkSetSupervisor {
     let explicitWork = costs.wholeWork(explicit.counters)
     let savedWork = costs.savedWork(by: search, explicit.counters)
     let work = Double(search.work.current) - costs.sharedWork(with: search)
-    let trial = min(max(Self.trialShares.lowerBound, savedWork / max(1, work) / 8), Self.trialShares.upperBound)
+    let trial = max(Self.leastTrialShare, costs.trialShare(of: search, gain: savedWork / max(1, work)))
     // The first levels have few states for each core, so a pass by levels may use as much as the sweep before it.
     let allowance = Double(options.leastTrial) + trial * explicitWork + Double(search.work.earlier)
-    return search.isNearlyDone || work < allowance + Self.payingShare * savedWork
+    // The explicit search would first have to catch up with sets that are far ahead.
+    let payingShare = search.stateCount / 16 > explicit.counters.storedStates ? 1 : Self.payingShare
+    return search.isNearlyDone || work < allowance + payingShare * savedWork
   }
 
   private func endsSearch(_ search: NetworkSetSearch, after explicit: ExplicitSearch) -> Bool {

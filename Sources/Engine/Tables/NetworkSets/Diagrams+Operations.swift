@@ -63,6 +63,11 @@ extension Diagrams {
     key < self[others].key ? node(key, tails, others) : union(node(key, tails, .empty), others)
   }
 
+  /// Like `node`, for any two sets. The message becomes the oldest of its queue.
+  func adding(_ key: MessageKey, before tails: Diagram, to others: Diagram) -> Diagram {
+    self[tails].key.queue < key.queue ? union(prepending(key, to: tails), others) : join(key, tails, others)
+  }
+
   // MARK: Receiving
 
   /// The lists in which a message is the oldest of its queue, without that message.

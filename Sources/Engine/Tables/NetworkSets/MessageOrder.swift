@@ -20,6 +20,11 @@ struct MessageKey: Comparable, BitwiseCopyable {
 /// is between the two, so a reply is placed next to its request. Any other queue begins a new group at the top, because
 /// most steps receive and send recent messages, and then rebuild only a few nodes.
 struct MessageOrder {
+  struct Placement: BitwiseCopyable {
+    let message: UInt16
+    let neighbour: UInt16?
+  }
+
   private static var groupSize: UInt32 { 16 }
 
   private let messages: MessageNumbers
@@ -28,11 +33,19 @@ struct MessageOrder {
   /// The number of queues in each group.
   private let groups: FlatList<UInt32> = FlatList()
 
-  init(_ messages: MessageNumbers) { self.messages = messages }
+  /// The first message of each ranked queue, from the earliest. The elements never move.
+  let placements: FlatList<Placement> = FlatList()
+
+  init(_ messages: MessageNumbers) {
+    self.messages = messages
+    _ = placements.extend(by: MessageKey.messageLimit)
+    placements.removeAll()
+  }
 
   func deallocate() {
     ranks.deallocate()
     groups.deallocate()
+    placements.deallocate()
   }
 
   @inline(__always)
@@ -49,11 +62,14 @@ struct MessageOrder {
 
   /// Ranks the messages that a step sends, unless their queues have ranks.
   func note(sending sent: UnsafeBufferPointer<UInt16>, after received: UInt16?) {
-    for message in sent where rank(of: message).pointee == 0 { place(message, near: sent.count == 1 ? received : nil) }
+    for message in sent { note(message, near: sent.count == 1 ? received : nil) }
   }
 
-  /// Ranks the new version of a message next to the old one, so that an update hardly changes the order of a list.
-  func note(_ new: UInt16, replacing old: UInt16) { if rank(of: new).pointee == 0 { place(new, near: old) } }
+  /// Ranks a message, unless its queue has a rank.
+  @inline(__always)
+  func note(_ message: UInt16, near other: UInt16?) {
+    if rank(of: message).pointee == 0 { place(message, near: other) }
+  }
 
   @inline(never)
   private func place(_ message: UInt16, near other: UInt16?) {
@@ -65,5 +81,6 @@ struct MessageOrder {
     }
     rank(of: message).pointee = highest - UInt32(group) * Self.groupSize - groups[group]
     groups[group] += 1
+    placements.append(Placement(message: message, neighbour: other))
   }
 }

@@ -53,6 +53,8 @@ final class NetworkQueries {
   var usesFewCandidates: Bool = false
   /// Whether the compiled code has a predicate over messages that changes something.
   var refusesPredicates: Bool = false
+  /// False if the caller sets `SearchControl.isSpeculating`.
+  var marksSpeculation: Bool = true
 
   private let diagrams: Diagrams
   private let filters: MessageFilters
@@ -144,7 +146,9 @@ final class NetworkQueries {
   }
 
   /// A predicate that fails does not reach the call that ends its speculation.
-  func endRun() { control.pointee.isSpeculating = false }
+  func endRun() { setSpeculating(false) }
+
+  func setSpeculating(_ isSpeculating: Bool) { if marksSpeculation { control.pointee.isSpeculating = isSpeculating } }
 
   private func resetRun() {
     refusal = nil
@@ -332,12 +336,12 @@ final class NetworkQueries {
     }
     mostCandidates = max(mostCandidates, probe.candidates.count)
     probe.callsTwice = replay == nil
-    control.pointee.isSpeculating = true
+    setSpeculating(true)
   }
 
   /// Returns the filter of the matching messages, or the number of the update.
   private func endPredicate(on view: View) -> UInt32 {
-    control.pointee.isSpeculating = false
+    setSpeculating(false)
     if !probe.isConsistent { refuse(.sideEffect) }
     if let index = replay?.position {
       guard index < matches.count else { refuse(.sideEffect) }
@@ -371,7 +375,8 @@ final class NetworkQueries {
     let after = messages.facts[Int(new)]
     if before.order == .fifo && before.queue != after.queue { refuse(.updateOfLink) }
     if !update.add(old, becoming: new) { refuse(.sideEffect) }
-    diagrams.order.note(new, replacing: old)
+    // An update then hardly changes the order of a list.
+    diagrams.order.note(new, near: old)
   }
 
   private func sealAfterUpdate(of transport: UInt8, shown: Int) -> UInt8 {

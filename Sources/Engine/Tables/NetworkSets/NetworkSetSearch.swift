@@ -3,7 +3,7 @@ import DistCheckRuntime
 
 /// A search that keeps the cores explicit, and all networks of a core as one decision diagram.
 ///
-/// It runs on one thread, a little at a time, so that its caller can compare it with an explicit search.
+/// It runs a little at a time, so that its caller can compare it with an explicit search.
 /// Documentation/Engine/Diagrams.md describes the method.
 package final class NetworkSetSearch {
   package enum Status: Equatable {
@@ -16,6 +16,18 @@ package final class NetworkSetSearch {
     case givenUp(NetworkSetStatistics.Obstacle)
   }
 
+  /// The threads that a sweep of many cores may use.
+  package struct Threads {
+    let count: Int
+    let identity: UInt64
+
+    /// - Parameter identity: That of the search's `Watchdog`.
+    package init(count: Int, identity: UInt64) {
+      self.count = min(count, SharedSweep.maxThreads)
+      self.identity = identity
+    }
+  }
+
   package private(set) var status: Status = .running
   /// The memory that this search may use.
   package var maxBytes: Int
@@ -24,7 +36,10 @@ package final class NetworkSetSearch {
   /// The number of all states, if the sweep has found them, and the levels only have to give the depth.
   package private(set) var knownStateCount: UInt64?
 
-  let model: SetModel
+  /// The number of threads that the sweep has used.
+  package private(set) var threadCount: Int = 1
+
+  private(set) var model: SetModel
   private(set) var sets: ReachedSets
   let options: NetworkSetOptions
   private let extent: SearchExtent
@@ -37,21 +52,33 @@ package final class NetworkSetSearch {
   private var workBeforePass: Int = 0
   /// The result of the sweep, which is kept while the levels may still turn out to cost more than `workLimit`.
   private var swept: (sets: ReachedSets, pass: any SetPass, excludedInitialStates: UInt64, workLimit: Int)?
+  private let control: UnsafeMutablePointer<SearchControl>
+  private let threads: Threads?
+  /// Whether the sweep has become worth sharing. The results must be the same if it has only one thread.
+  private var hasManyCores: Bool = false
+  private var shared: SharedSweep?
+  /// The shares of the other threads.
+  private var helpers: ArraySlice<SharedSweep.Share> = []
+  /// The work in models that have been dropped.
+  private var droppedWork: Int = 0
   private var witnessPaths: [[UInt64]: [[UInt64]]] = [:]
 
   /// - Parameters:
   ///   - reachedGoals: The `sometimes` properties that have a witness already.
   ///   - needsPaths: Whether `path(to:depth:)` may be called for a witness.
   ///   - fairness: Nil unless the temporal properties are to be checked.
+  ///   - threads: Nil if a `SetLiveness` may follow, which needs all cores in one model.
   package init(
     _ system: TransitionSystem, _ options: NetworkSetOptions, _ extent: SearchExtent,
     _ control: UnsafeMutablePointer<SearchControl>, maxBytes: Int, reachedGoals: Set<Int>, needsPaths: Bool,
-    fairness: FairnessCondition?
+    fairness: FairnessCondition?, threads: Threads? = nil
   ) throws(OutOfMemory) {
     model = try SetModel(system, options, control, fairness: fairness, maxBytes: maxBytes)
     sets = try ReachedSets(model.diagrams, maxBytes: maxBytes)
     self.options = options
     self.extent = extent
+    self.control = control
+    self.threads = threads
     self.maxBytes = maxBytes
     self.reachedGoals = reachedGoals
     initialStates = system.initialStates[...]
@@ -70,6 +97,7 @@ package final class NetworkSetSearch {
   /// Does a small amount of work.
   package func advance() {
     guard status == .running else { return }
+    if let shared { return advance(shared) }
     if let state = initialStates.popFirst() {
       addInitial(state)
     } else if let swept, work.current > swept.workLimit {
@@ -87,11 +115,13 @@ package final class NetworkSetSearch {
     }
     manageMemory()
 
-    if model.diagrams.isAborted { status = statusAfterAbort }
+    if model.diagrams.isAborted { return status = statusAfterAbort }
+    if !hasManyCores && sets.coreCount >= options.leastSharedCores { shareIfWorthwhile() }
   }
 
   var statusAfterAbort: Status {
-    model.learner.obstacle.map { .givenUp($0) } ?? (model.diagrams.isOutOfMemory ? .outOfMemory : .stopped)
+    if let obstacle = models.lazy.compactMap(\.learner.obstacle).first { return .givenUp(obstacle) }
+    return models.contains(where: \.diagrams.isOutOfMemory) ? .outOfMemory : .stopped
   }
 
   private func addInitial(_ state: [UInt64]) {
@@ -102,10 +132,11 @@ package final class NetworkSetSearch {
   }
 
   private func endPass() {
-    if levels == nil && pass.judge.hasFinalFinding {
-      suspicion = pass.judge.findings.last { !isWitness($0.kind) }?.kind
+    if levels == nil && judges.contains(where: \.hasFinalFinding) {
+      suspicion = findings.last { !isWitness($0.kind) }?.kind
+      if hasManyCores && !replaceModel() { return model.diagrams.abortForLackOfMemory() }
       beginLevels(keeping: true)
-    } else if levels == nil, let workLimit = workForDepth,
+    } else if levels == nil, !hasManyCores, let workLimit = workForDepth,
       let second = try? ReachedSets(model.diagrams, maxBytes: maxBytes)
     {
       knownStateCount = sets.stateCount
@@ -139,14 +170,16 @@ package final class NetworkSetSearch {
     pass = levels
     initialStates = model.system.initialStates[...]
     excludedInitialStates = 0
-    workBeforePass = model.work
+    workBeforePass = totalWork
   }
 
   private func testItself() {
     let witnessed = findings.compactMap { if case .property(let index) = $0.kind { index } else { nil } }
-    let test = SetSelfTest(model, sets, reachedGoals: reachedGoals.union(witnessed))
-    let steps = min(20_000, options.leastWalkedSteps + model.work / 20_000)
-    guard let fact = test.falseFact(steps: steps, depth: isComplete ? .max : depth ?? 0) else {
+    let goals = reachedGoals.union(witnessed)
+    let test = SetSelfTest(model, sets, reachedGoals: goals)
+    let others = helpers.map { SetSelfTest($0.model, $0.sets, reachedGoals: goals) }
+    let steps = min(20_000, options.leastWalkedSteps + totalWork / 20_000)
+    guard let fact = test.falseFact(steps: steps, depth: isComplete ? .max : depth ?? 0, helpers: others) else {
       return status = .finished
     }
 
@@ -173,16 +206,67 @@ package final class NetworkSetSearch {
     if byteCount > maxBytes || model.isNearlyFull { diagrams.abortForLackOfMemory() }
   }
 
+  // MARK: Threads
+
+  private var models: [SetModel] { [model] + helpers.map(\.model) }
+  private var judges: [SetJudge] { [pass.judge] + helpers.map(\.sweep.judge) }
+  private var tallies: [SetTally] { shared?.shares.compactMap(\.tally) ?? tally.map { [$0] } ?? [] }
+
+  private func makeModel() -> SetModel? {
+    try? SetModel(model.system, options, control, fairness: nil, maxBytes: maxBytes)
+  }
+
+  /// Passing large diagrams between threads would cost as much as computing them.
+  private func shareIfWorthwhile() {
+    guard let threads, let sweep = pass as? Sweep, initialStates.isEmpty, !sweep.isFinished, workForDepth == nil,
+      model.work / sets.coreCount <= options.maxWorkPerSharedCore
+    else { return }
+    hasManyCores = true
+
+    guard case let others = (1..<threads.count).compactMap({ _ in makeModel() }), !others.isEmpty else { return }
+    shared = try? SharedSweep(
+      model, sets, sweep, helpers: others, reachedGoals: reachedGoals, control, identity: threads.identity,
+      workPerRound: options.workPerRound, maxBytes: maxBytes)
+    helpers = shared?.shares.dropFirst() ?? []
+    threadCount += helpers.count
+  }
+
+  private func advance(_ shared: SharedSweep) {
+    if shared.hasFinalFinding {
+      endPass()
+    } else if shared.isCounted {
+      for model in models { model.learner.queries.marksSpeculation = true }
+      testItself()
+    } else {
+      shared.advance(maxBytes: maxBytes)
+    }
+    if models.contains(where: \.diagrams.isAborted) { status = statusAfterAbort }
+  }
+
+  /// The numbers in a model depend on the threads of its sweep, and they decide which counterexample the levels find.
+  private func replaceModel() -> Bool {
+    guard let new = makeModel(), let newSets = try? ReachedSets(new.diagrams, maxBytes: maxBytes) else { return false }
+    droppedWork = totalWork
+    shared = nil
+    helpers = []
+    model = new
+    sets = newSets
+    return true
+  }
+
   // MARK: Progress
 
+  private var totalWork: Int { helpers.reduce(droppedWork + model.work) { $0 + $1.model.work } }
+
   package var byteCount: Int {
-    model.diagrams.byteCount + model.bytesBesideDiagrams + 2 * sets.byteCount + (levels?.byteCount ?? 0)
+    shared?.shares.reduce(0) { $0 + $1.byteCount }
+      ?? model.diagrams.byteCount + model.bytesBesideDiagrams + 2 * sets.byteCount + (levels?.byteCount ?? 0)
   }
 
   /// A repeatable measure of the time spent in the current pass, and before it. One unit takes a few dozen nanoseconds.
-  package var work: (current: Int, earlier: Int) { (model.work - workBeforePass, workBeforePass) }
+  package var work: (current: Int, earlier: Int) { (totalWork - workBeforePass, workBeforePass) }
   /// The part of all work so far that went into running the specification's code.
-  package var learningWork: Int { model.learningWork }
+  package var learningWork: Int { helpers.reduce(model.learningWork) { $0 + $1.model.learningWork } }
   /// The number of actions and properties that pass a network a predicate.
   package var filteringPartCount: Int { model.learner.filteringParts.count }
   /// Why the search may be slow. It names the part of the specification that is responsible for most runs, if one is.
@@ -193,41 +277,54 @@ package final class NetworkSetSearch {
     return model.learner.obstacle(in: part, "has to run again for each combination of messages")
   }
   /// Whether all states are known, so that the search will finish soon.
-  package var isNearlyDone: Bool { tally != nil }
+  package var isNearlyDone: Bool { tally != nil || shared?.isExplored ?? false }
   /// Whether `SetLiveness` can look at the states that have been explored so far.
   package var isExploring: Bool {
     status == .running && initialStates.isEmpty && !pass.isFinished && !pass.judge.hasFinalFinding && suspicion == nil
       && knownStateCount == nil
   }
-  package var stateCount: UInt64 { sets.stateCount }
-  package var coreCount: Int { sets.coreCount }
+  package var stateCount: UInt64 { helpers.reduce(sets.stateCount) { $0.saturatingSum($1.sets.stateCount) } }
+  package var coreCount: Int { helpers.reduce(sets.coreCount) { $0 + $1.sets.coreCount } }
   /// Nil unless the search goes level by level.
   package var depth: Int? { levels?.depth }
   /// The part of the specification that was still being evaluated when the search was stopped.
-  package var unfinished: SpecificationPart? { model.learner.unfinished }
+  package var unfinished: SpecificationPart? { models.lazy.compactMap(\.learner.unfinished).first }
 
   // MARK: Results
 
-  package var findings: [SetFinding] { pass.judge.findings }
+  /// The first finding of each kind.
+  package var findings: [SetFinding] {
+    judges.flatMap(\.findings).reduce(into: []) { all, new in
+      if !all.contains(where: { $0.kind == new.kind }) { all.append(new) }
+    }
+  }
   package var isCut: Bool { levels?.isCut ?? false }
-  package var isComplete: Bool { pass.isFinished && !pass.judge.hasFinalFinding && !isCut }
-  package var unexploredCount: UInt64 { sets.unexploredCount }
-  package var mayStopEverywhere: Bool { !pass.judge.isRestricted }
-  package var sample: StepSample { model.learner.sample }
+  package var isComplete: Bool {
+    (shared?.isExplored ?? pass.isFinished) && !judges.contains(where: \.hasFinalFinding) && !isCut
+  }
+  package var unexploredCount: UInt64 {
+    helpers.reduce(sets.unexploredCount) { $0.saturatingSum($1.sets.unexploredCount) }
+  }
+  package var mayStopEverywhere: Bool { !judges.contains(where: \.isRestricted) }
+  package var sampledSteps: [StepSample.Firing] { models.flatMap(\.learner.sample.contents.all) }
 
   // The following counts are those of a finished search. A count that does not fit into `Int` is `Int.max`.
 
-  package var generatedCount: Int {
-    Int(clamping: tally?.taken.elements.reduce(model.system.initialStates.count.word) { $0.saturatingSum($1) } ?? 0)
+  private func count(from start: UInt64 = 0, _ part: (SetTally) -> UInt64) -> Int {
+    Int(clamping: tallies.reduce(start) { $0.saturatingSum(part($1)) })
   }
 
-  package var excludedCount: Int { Int(clamping: excludedInitialStates.saturatingSum(tally?.outside ?? 0)) }
+  package var generatedCount: Int {
+    count(from: model.system.initialStates.count.word) { $0.taken.elements.reduce(0) { $0.saturatingSum($1) } }
+  }
+
+  package var excludedCount: Int { count(from: excludedInitialStates, \.outside) }
 
   package var coverage: [ActionCoverage] {
     model.parts.actions.indices.map { action in
       var coverage = ActionCoverage()
-      coverage.enabled = Int(clamping: tally?.enabled[action] ?? 0)
-      coverage.taken = Int(clamping: tally?.taken[action] ?? 0)
+      coverage.enabled = count { $0.enabled[action] }
+      coverage.taken = count { $0.taken[action] }
       coverage.newStates = Int(clamping: levels?.newStates[action] ?? 0)
       return coverage
     }

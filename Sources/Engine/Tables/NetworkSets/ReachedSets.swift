@@ -51,6 +51,14 @@ final class ReachedSets {
     return true
   }
 
+  /// Returns the lists that the core had.
+  func remove(_ core: Int) -> Diagram {
+    let old = exchange(&self[core], with: Sets(reached: .empty, explored: .empty, next: .empty)).reached
+    if stateCount != .max { stateCount -= diagrams[old].count }
+    if !old.isEmpty { coreCount -= 1 }
+    return old
+  }
+
   func removeAll() {
     sets.truncate(to: 0)
     stateCount = 0

@@ -97,7 +97,7 @@ final class SetLearner {
     sample = StepSample(system)
     queries = NetworkQueries(coder.numbers, diagrams, filters, survey, control, in: memory)
     queries.refusesPredicates = system.codeFacts.map { $0.hasImpureMessagePredicate || !$0.isKnown } ?? false
-    views = system.reductions.observedSets.isEmpty ? nil : SetViews(queries, coder, filters, control, in: memory)
+    views = system.reductions.observedSets.isEmpty ? nil : SetViews(queries, coder, filters, in: memory)
     listsWholly.append(repeating: false, count: parts.actions.count)
     runner = SealedRunner(parts, coder, sample, queries, views: views, labeller: labeller, in: memory)
     scan = SuccessorScan(system)
@@ -259,7 +259,7 @@ final class SetLearner {
   /// Real code stops at the first message that decides a predicate, so it may never reach the one that has failed.
   private func confirmsError(_ job: SealedRunner.Job, _ situation: Situation) -> Bool {
     guard !coder.numbers.isExhausted else {
-      giveUp(NetworkSetStatistics.Obstacle(reason: "the model has too many different messages or cores"))
+      giveUp(Self.tooManyValues)
       return false
     }
 
@@ -277,6 +277,10 @@ final class SetLearner {
   }
 
   // MARK: Giving up
+
+  static var tooManyValues: NetworkSetStatistics.Obstacle {
+    NetworkSetStatistics.Obstacle(reason: "the model has too many different messages or cores")
+  }
 
   func part(of job: SealedRunner.Job) -> SpecificationPart {
     job.isPredicate ? parts.predicates[job.index].part : .action(job.index)

@@ -5,7 +5,7 @@ import DistCheckRuntime
 final class SetSelfTest {
   /// A fact on which the search relies. The raw value says what is wrong if it is false.
   enum Fact: String {
-    /// Every reachable state is in the set of its core.
+    /// Every reachable state is in the set of its core, and in only one share.
     case closure = "a random walk has left the computed sets"
     /// A step depends only on the core, on the received message, and on the answers to its queries.
     case steps = "a learned step differs from the real one"
@@ -48,11 +48,16 @@ final class SetSelfTest {
 
   deinit { scan.deallocate() }
 
-  /// - Parameter depth: The depth up to which the sets have all states.
-  func falseFact(steps: Int, depth: Int) -> Fact? {
+  /// - Parameters:
+  ///   - depth: The depth up to which the sets have all states.
+  ///   - helpers: The tests of the other shares, if there are any.
+  func falseFact(steps: Int, depth: Int, helpers: [SetSelfTest]) -> Fact? {
     if model.learner.views != nil && !SetViews.haveNumbersOfTheirOwn { return .views }
-    for firing in model.learner.sample.contents.all where !model.diagrams.isAborted {
-      if let fact = falseFact(in: firing.state, action: firing.choice.action) { return fact }
+    let all = [self] + helpers
+    for test in all {
+      for firing in test.model.learner.sample.contents.all where !test.model.diagrams.isAborted {
+        if let fact = test.falseFact(in: firing.state, action: firing.choice.action) { return fact }
+      }
     }
 
     var stepsLeft = steps
@@ -64,14 +69,18 @@ final class SetSelfTest {
         stepsLeft -= 1
         let state = system.canonical(walk.state)
         guard unlessFailing({ [system] in evaluating { system.isWithinConstraint(state) } }) == true else { break }
-        guard let (core, list) = model.learner.content(of: state), contains(list, sets[core].reached) else {
-          return .closure
+        guard case let owners = all.filter({ $0.hasReached(state) }), owners.count == 1 else { return .closure }
+        if stepsLeft % Self.comparisonInterval == 0, let fact = owners[0].falseFact(in: state, action: nil) {
+          return fact
         }
-        if stepsLeft % Self.comparisonInterval == 0, let fact = falseFact(in: state, action: nil) { return fact }
         guard length < depth, unlessFailing({ walk.step() }) == true else { break }
       }
     }
     return nil
+  }
+
+  private func hasReached(_ state: [UInt64]) -> Bool {
+    model.learner.content(of: state).map { contains($0.set, sets[$0.core].reached) } ?? false
   }
 
   private func contains(_ list: Diagram, _ set: Diagram) -> Bool { model.diagrams.subtracting(set, from: list).isEmpty }

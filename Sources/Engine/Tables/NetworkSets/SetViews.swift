@@ -36,7 +36,6 @@ final class SetViews {
   private let coder: ContentCoder
   private let messages: MessageNumbers
   private let filters: MessageFilters
-  private let control: UnsafeMutablePointer<SearchControl>
   private let views: FlatList<View> = FlatList()
   /// The addresses of the candidates of the predicates that are running, from the outermost.
   private let running: FlatList<Int> = FlatList()
@@ -49,14 +48,10 @@ final class SetViews {
   /// For each set, the number of messages that the specification has compared.
   private let comparedCounts: UnsafeMutablePointer<Int>
 
-  init(
-    _ queries: NetworkQueries, _ coder: ContentCoder, _ filters: MessageFilters,
-    _ control: UnsafeMutablePointer<SearchControl>, in memory: ScratchMemory
-  ) {
+  init(_ queries: NetworkQueries, _ coder: ContentCoder, _ filters: MessageFilters, in memory: ScratchMemory) {
     self.queries = queries
     self.coder = coder
     self.filters = filters
-    self.control = control
     messages = coder.messages
     comparedCounts = memory.zeros(messages.networks.count)
     for network in messages.networks.indices { views.append(View(network: network)) }
@@ -91,7 +86,7 @@ final class SetViews {
     }
     body()
     ce_answer_views(nil, nil)
-    if running.count > 0 { control.pointee.isSpeculating = false }
+    if running.count > 0 { queries.setSpeculating(false) }
   }
 
   /// After an evaluation error in a predicate, excludes a candidate that it has got although the state lacks it.
@@ -350,14 +345,14 @@ final class SetViews {
     listKnownMessages(of: view)
 
     let address = Int(bitPattern: candidates(uncertain: uncertain))
-    if running.count == 0 { control.pointee.isSpeculating = true }
+    if running.count == 0 { queries.setSpeculating(true) }
     running.append(address)
     return address
   }
 
   private func endPredicate(on view: View, _ candidates: Candidates) -> View {
     running.truncate(to: running.count - 1)
-    if running.count == 0 { control.pointee.isSpeculating = false }
+    if running.count == 0 { queries.setSpeculating(false) }
 
     let all = UnsafeBufferPointer(start: candidates.pointee.items, count: candidates.pointee.count)
     var kept = view

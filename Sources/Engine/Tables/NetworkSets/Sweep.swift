@@ -13,6 +13,8 @@ final class Sweep: SetPass {
     /// A bit for each network under whose losses the core's set is kept closed, and for each that has been tested.
     var lossyNetworks: UInt8 = 0
     var testedNetworks: UInt8 = 0
+    /// Whether this sweep has evaluated the constraint, although another share owns the core.
+    var hasTriedConstraint: Bool = false
   }
 
   let judge: SetJudge
@@ -24,6 +26,8 @@ final class Sweep: SetPass {
   /// The actions that lose messages without using a fault budget.
   private let losses: FlatList<Int> = FlatList()
   private let lossyNetworks: UInt8
+  /// Nil unless the sweep has only a share of the cores.
+  private var mail: CoreMail?
 
   init(_ model: SetModel, _ sets: ReachedSets, _ judge: SetJudge) {
     self.model = model
@@ -111,7 +115,13 @@ final class Sweep: SetPass {
       step.isUnconditional && lossy & ~cores[core].lossyNetworks == 0
       && model.plainStatus(of: CompiledParts.constraint, in: target) == .holds
     let image = model.effects.image(of: step.others, under: effect, losingIn: staysClosed ? lossy : 0)
-    return add(image, to: target, isClosed: staysClosed)
+    guard let mail, !mail.owns(target) else { return add(image, to: target, isClosed: staysClosed) }
+
+    mail.send(image, to: target, closedIn: staysClosed ? lossy : 0)
+    if lossy != 0 && !exchange(&cores[target].hasTriedConstraint, with: true) {
+      _ = model.lists(of: image, satisfying: CompiledParts.constraint, in: target)
+    }
+    return false
   }
 
   private func add(_ set: Diagram, to core: Int, isClosed: Bool) -> Bool {
@@ -130,6 +140,22 @@ final class Sweep: SetPass {
       cores[core] = Core(lossyNetworks: 0, testedNetworks: lossyNetworks)
     }
     return true
+  }
+
+  // MARK: Shares
+
+  /// Hands the cores of other shares over to them.
+  func share(through mail: CoreMail) {
+    self.mail = mail
+    for core in sets.cores where !sets[core].reached.isEmpty && !mail.owns(core) {
+      mail.send(sets.remove(core), to: core, closedIn: 0)
+    }
+  }
+
+  /// - Parameter networks: A bit for each network under whose losses the set is closed.
+  func receive(_ set: Diagram, in core: Int, closedIn networks: UInt8) {
+    prepare(core)
+    if add(set, to: core, isClosed: cores[core].lossyNetworks & ~networks == 0) { queue.insert(core) }
   }
 
   // MARK: Losses

@@ -150,6 +150,8 @@ final class ContentNumbers {
     return hasRoom
   }
 
+  func hash(ofCore core: Int) -> UInt64 { cores.pointee.hash(of: core) }
+
   /// The state's words must be zero.
   func write(core: Int, to state: UnsafeMutablePointer<UInt64>) { cores.pointee.write(core, to: state) }
 }

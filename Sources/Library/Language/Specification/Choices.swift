@@ -28,7 +28,9 @@ struct ConstantChoices<Element> {
     var parameter = ChosenParameter { _, ordinal in self[ordinal / period] }
     parameter.isConstant = true
     let identity = ValueIdentity<Element>()
-    parameter.write = { [writer = identity.writer, values = UnsafeRawPointer(first), count, stride = MemoryLayout<Element>.stride] _, ordinal, bytes in
+    parameter.write = {
+      [writer = identity.writer, values = UnsafeRawPointer(first), count, stride = MemoryLayout<Element>.stride]
+      _, ordinal, bytes in
       writer.write(values + ordinal / period % count * stride, to: bytes)
     }
     parameter.domain = .init(count: count, size: identity.size, substitute: count > 0 ? substitution(identity) : nil)
