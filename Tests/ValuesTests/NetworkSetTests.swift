@@ -132,6 +132,7 @@ import Testing
     var clients = 4
     var rounds = 2
     var transport = Transport.unordered.losing
+    var hasGoal = false
 
     var initial: Initial<State> { State(network: Network(transport)) }
     var actions: Actions<State> {
@@ -143,8 +144,25 @@ import Testing
       }
       Action("Lose", losing: \.network)
     }
+    var properties: Properties<State> { if hasGoal { Sometimes("sent") { s in s.round > 0 } } }
     func mayStop(_ s: State) -> Bool { true }
     static var models: Models { [] }
+  }
+
+  @Test func aGoalFromACheckpointStaysReached() throws {
+    let workspace = try Workspace()
+    defer { withExtendedLifetime(workspace) {} }
+    let folder = "\(workspace.folder.path)/saved"
+    let system = try Mailing(hasGoal: true).lowered().withoutHiddenInputTest
+    var options = SearchOptions(threads: 1)
+    options.checkpoint = CheckpointOptions(folder: folder)
+    options.networkSets.use = .never
+    let stopped = Checker(system, bounds: Bounds(maxDepth: 3), options: options).check()
+    try #require(stopped.stopReason == .maxDepth && stopped.properties[0].verdict == .holds)
+
+    options.networkSets.use = .always
+    let resumed = try Checker(system, options: options).resume(from: folder)
+    #expect(resumed.verdict == .holds && resumed.facts.networkSets?.cores == 3)
   }
 
   @Test func anUnorderedNetworkHasEverySubsetOfItsLetters() throws {

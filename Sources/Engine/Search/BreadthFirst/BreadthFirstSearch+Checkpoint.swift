@@ -67,7 +67,7 @@ extension BreadthFirstSearch where Store == CompactStore {
     depth = saved.depth
     earlier = saved.counters
     earlier.stopping = StoppingFacts(notes: notes)
-    findings.properties = saved.witnesses
+    for case (let property, let witness?) in saved.witnesses.enumerated() { findings.note(property: property, witness) }
     liveness?.nextPeriodicCheck = saved.nextPeriodicCheck
     frontier = saved.frontier
     next = saved.next

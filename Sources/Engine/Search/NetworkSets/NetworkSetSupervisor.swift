@@ -142,7 +142,7 @@ final class NetworkSetSupervisor {
       limit < earlier * 1.25
     {
       obstacle = NetworkSetStatistics.Obstacle(
-        reason: "they would start again, with no more time than before the checkpoint")
+        reason: "they have to start again, and need a longer --timeout than the search has had so far")
       return nil
     }
     search = try? NetworkSetSearch(

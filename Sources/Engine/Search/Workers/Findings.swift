@@ -13,7 +13,7 @@ struct Findings {
   }
 
   /// For each property, the position of its violation, or of its witness if it is a `sometimes` property.
-  var properties: [Position?]
+  private(set) var properties: [Position?]
   var deadlock: Position?
   var evaluationError: FailedEvaluation?
   /// A failed self-check, which casts doubt on all other findings.

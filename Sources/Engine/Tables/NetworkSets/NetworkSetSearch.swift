@@ -274,7 +274,8 @@ package final class NetworkSetSearch {
     guard let (part, _) = model.variants.repetitions.first(where: { 2 * $0.value > model.learner.runCount }) else {
       return .slowness
     }
-    return model.learner.obstacle(in: part, "has to run again for each combination of messages")
+    return model.learner.obstacle(
+      in: part, "has to run again for each combination of messages, unless it filters them first")
   }
   /// Whether all states are known, so that the search will finish soon.
   package var isNearlyDone: Bool { tally != nil || shared?.isExplored ?? false }

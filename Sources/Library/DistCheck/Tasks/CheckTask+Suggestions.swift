@@ -27,9 +27,9 @@ extension CheckTask {
         .adviceOnSymmetry(specification: target.specificationName, hasSizes: target.hasSizes)
     }
     result.facts.size?.advice += lines
-    if !lines.isEmpty, !system.layout.networks.isEmpty {
+    if !lines.isEmpty, !system.layout.networks.isEmpty, result.facts.networkSets == nil {
       result.facts.size?.advice.append(
-        "a search without --symmetry and --max-states may be faster still, by using network sets")
+        "network sets may be faster still, but need a search without --symmetry, --max-states and --network-sets never")
     }
   }
 

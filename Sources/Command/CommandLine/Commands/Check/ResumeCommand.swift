@@ -27,6 +27,9 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     help: ArgumentHelp("When to use the transition cache. (default: auto)", valueName: "when", visibility: .hidden))
   var tables: ShortcutUse?
 
+  @Option(help: ArgumentHelp("When to use network sets. (default: auto)", valueName: "when", visibility: .hidden))
+  var networkSets: ShortcutUse?
+
   @Flag(
     help: """
       Accept a specification that has been edited since the checkpoint was written. The stored states are not explored \
@@ -52,6 +55,8 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   @OptionGroup var json: JSONFlag
 
   @OptionGroup var exports: ExportOptions
+
+  @OptionGroup var verbose: VerboseFlag
 
   @OptionGroup var full: FullFlag
 
@@ -80,6 +85,8 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     check.exports = exports
     check.noSelfCheck = noSelfCheck
     check.tables = tables
+    check.networkSets = networkSets
+    check.verbose = verbose
     try check.validate()
     if checkpoint.isOfFirstFormat {
       Terminal.complain(
