@@ -58,7 +58,8 @@ extension Primitives {
     add(.instance, "Network.filter(_:)") { call, network, predicate in
       var filtered = try SymbolicNetwork(network)
       try filtered.keep(call.select(from: .table(filtered.messages), where: predicate))
-      return filtered.value
+      // One overload returns a network, and the other an array.
+      return call.callee.result == "DistCheckLanguage.Network" ? filtered.value : filtered.sequence
     }
   }
 
