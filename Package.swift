@@ -88,7 +88,7 @@ let package = Package(
     .module("Library/Participants", uses: ["Kernel", "Runtime"]),
     .module(
       "Library/Language", uses: ["CEngine", "Kernel", "Participants", "Runtime", "Symmetry", "System", "Temporal"]),
-    .module("Library/Reporting", uses: ["JSON", "Kernel", "Runtime"]),
+    .module("Library/Reporting", uses: ["JSON", "Kernel", "Runtime", "System"]),
     .module("Library/Messages", uses: ["Cluster", "JSON", "Kernel", "Reporting"]),
     .target(
       name: "DistCheck",

@@ -23,8 +23,27 @@ import Testing
     #expect(
       try commands("a.swift --faults crash=1 --safety --symmetry --max-states 9 --timeout 1s", [("keys", "4")]) == [
         "distcheck \(subject) -D keys=4 --symmetry --reduce",
-        "distcheck \(subject) --symmetry -D keys=3",
+        "distcheck a.swift --model 'a b' -D clients=2... -D keys=2... --faults crash=1 --safety --symmetry --timeout 5m",
         "distcheck simulate \(subject) -D keys=4",
+      ])
+  }
+
+  @Test func theSweepStartsFromTheSmallerModel() {
+    func model(_ name: String, nodes: Int, isFixed: Bool, _ faults: String) -> Event.ModelDescription {
+      var model = Event.ModelDescription(
+        index: 0, name: name, specification: "A", sizes: .object([]),
+        constants: .object(["nodes": .integer(nodes), "isFixed": .boolean(isFixed)]), expectation: "holds",
+        isSymmetric: false, failure: nil)
+      model.faults = faults
+      return model
+    }
+    let models = [
+      model("small", nodes: 3, isFixed: true, "partition=2"), model("other", nodes: 4, isFixed: false, "none"),
+      model("large", nodes: 5, isFixed: true, "crash=1,partition=2"),
+    ]
+    #expect(
+      models.withSmallerModels.map(\.sweepFromSmaller) == [
+        nil, nil, ["--model", "small", "-D", "nodes=3...", "--faults", "crash=0...,partition=2"],
       ])
   }
 

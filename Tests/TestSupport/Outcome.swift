@@ -31,6 +31,7 @@ package struct Outcome: Sendable {
     }
     // Delay the advice for long searches, so that it does not appear on standard error on a slow machine.
     variables["DISTCHECK_ADVICE_AFTER"] = "86400"
+    variables["DISTCHECK_COMPILER_PATIENCE"] = "86400"
     for (name, value) in environment { variables[name] = value }
     let output = try Sink()
     let errors = try Sink()

@@ -94,6 +94,7 @@ package enum Main {
       if try await Manual.show(askedFor: arguments) { return nil }
 
       var command = try parseAndRemoveReports(arguments)
+      (command as? any TimeLimited)?.limitCompilation()
       if var command = command as? any AsyncParsableCommand {
         try await command.run()
       } else {

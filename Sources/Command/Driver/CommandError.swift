@@ -12,6 +12,8 @@ package struct CommandError: Error {
   /// The file and the line with which the message begins, if it names a line.
   package var place: (file: String, line: Int)?
   package var isAboutCheckpoint = false
+  /// Whether the time limit was reached before the search could begin.
+  package var isOutOfTime: Bool = false
   /// Whether the error is that a Swift file declares no specification.
   var lacksSpecification: Bool = false
   /// The compiler's errors, if a file does not compile. They have been printed already, and are kept for the reports.

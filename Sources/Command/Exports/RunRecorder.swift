@@ -36,7 +36,8 @@ package final class RunRecorder: Recorder {
     case .verified(let report, let replayCommand):
       run.models.append(ModelRun(report, replayCommand: replayCommand))
       run.makePage = { TimelinePage.text(of: report) }
-    case .listed, .beganSweep, .endedSweep, .outcomes, .proved, .agreement, .explained, .fallacies: break
+    case .listed, .beganSweep, .endedSweep, .endedOpenSweep, .outcomes, .proved, .agreement, .explained, .fallacies:
+      break
     case .ended: addGaps()
     }
   }

@@ -128,16 +128,35 @@ package final class SymmetryCheck {
     let initial = Set(system.initialStates.map { packing.pack($0) })
     for state in system.initialStates {
       for exchange in neighbours where !initial.contains(packing.pack(image(of: state, under: exchange))) {
+        let remedy = "add the missing initial states, or remove \(name(exchange)) from `interchangeable`"
+        let field = asymmetricField(of: state, under: exchange).map {
+          "\($0); if that is only a placeholder, start with nil; otherwise, "
+        }
         return Flaw(
           place: "initial states",
           message: "the initial states are not symmetric: swapping \(describe(exchange)) in one of them gives a state "
-            + "that is not initial; add the missing initial states, or remove \(name(exchange)) from `interchangeable`")
+            + "that is not initial\(field.map { ", because \($0)" } ?? "; ")\(remedy)")
       }
     }
 
     isInterrupted = false
     for state in system.initialStates where attempt({ [self] in system.isWithinConstraint(state) }) == false {
       if let flaw = compareOrbits(state, thorough: true, seed: 0), !isInterrupted { return flaw }
+    }
+    return nil
+  }
+
+  /// Names a field that holds the same identity in all initial states: `the field leader starts as n0`.
+  private func asymmetricField(of state: [UInt64], under exchange: Exchange) -> String? {
+    func parts(_ words: [UInt64]) -> [(path: String, value: Value)] {
+      words.withUnsafeBytes { system.layout.value(at: $0.baseAddress!) }.parts()
+    }
+    let others = system.initialStates.prefix(100).map(parts)
+    for (index, (own, swapped)) in zip(parts(state), parts(image(of: state, under: exchange))).enumerated() {
+      guard case .identity = own.value, own.value != swapped.value,
+        others.allSatisfy({ $0.indices.contains(index) && $0[index].value == own.value })
+      else { continue }
+      return "the field \(Value.field(of: own.path)) starts as \(own.value)"
     }
     return nil
   }

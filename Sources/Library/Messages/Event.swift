@@ -72,6 +72,10 @@ package enum Event: ReflectedCodable, Sendable {
     package var resemblesEarlierModel: Bool?
     /// Whether an earlier model, of another specification, has the same name. The command sets this too.
     package var repeatsName: Bool?
+    /// The fault budget as the command line writes it, or nil if there is none.
+    package var faults: String?
+    /// The arguments of an open sweep that leads to this model from a smaller one. The command sets this too.
+    package var sweepFromSmaller: [String]?
     /// The failure that prevented the model's constants from being read.
     package var failure: Failure?
 

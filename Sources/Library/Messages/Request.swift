@@ -355,6 +355,8 @@ package struct Request: ReflectedCodable, Sendable {
     package var abridgesTraces: Bool = false
     /// Whether to analyse why the state space is large, even if the search is not stopped early.
     package var analyzesSize: Bool = false
+    /// Whether a search that is stopped takes a few more seconds to find out what would help.
+    package var advisesAfterStop: Bool = true
     /// The number of seconds after which the progress includes suggestions, or nil if it never does.
     package var adviceDelay: Int?
     /// The file to write the Markov model to, if the model has quantities. If this is nil, the quantities are skipped.

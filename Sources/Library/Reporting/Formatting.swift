@@ -34,6 +34,14 @@ package func formatted(seconds: Double) -> String {
   return "\(fixed(seconds, digits: seconds < 10 ? 2 : 1)) s"
 }
 
+/// Formats an estimated duration: `about 40 s`, `about 3 min`, `about 2 h`.
+package func approximate(seconds: Double) -> String {
+  let units: [(name: String, seconds: Double)] = [("days", 86_400), ("h", 3_600), ("min", 60), ("s", 1)]
+  guard seconds < 365 * 86_400 else { return "more than a year" }
+  guard let unit = units.first(where: { seconds >= 1.5 * $0.seconds }) else { return "about a second" }
+  return "about \(significant((seconds / unit.seconds).rounded())) \(unit.name)"
+}
+
 /// Formats an amount of memory: 812 kB, 46.3 MB, 1.2 GB.
 package func formatted(bytes: Int) -> String {
   switch bytes {

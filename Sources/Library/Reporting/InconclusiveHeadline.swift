@@ -47,7 +47,7 @@ struct InconclusiveHeadline {
     return switch report.stopReason {
     case .maxDepth where isEarly, .maxStates where isEarly: "stopped because a collection keeps growing"
     case .maxDepth where report.strategy != .breadthFirst:
-      "--max-depth limited paths to \(counted(report.depth, "state"))"
+      "paths were limited to \(counted(report.depth, "state")) (raise --max-depth)"
     case .maxDepth: "stopped by --max-depth"
     case .maxStates: "stopped by --max-states"
     case .timeout: "stopped by --timeout"

@@ -32,7 +32,7 @@ extension Report: JSONRecord {
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
     .sparse("unselected", \.facts.unselected), .sparse("declared", \.declaredProperties),
     .sparse("cores", \.facts.coreCount),
-    .sparse("hiddenInputs", \.facts.hiddenInputs),
+    .sparse("lastLevels", \.facts.lastLevels), .sparse("hiddenInputs", \.facts.hiddenInputs),
     .sparse("unfinishedWork", \.facts.unfinishedWork), .sparse("sideSeconds", \.facts.sideSeconds),
     .sparse("plan", \.facts.plan), .sparse("flatCollections", \.facts.rewriting),
     .sparse("stoppedForGrowth", \.facts.isStoppedForGrowth) { $0.facts.isStoppedForGrowth },
@@ -56,6 +56,7 @@ extension Report: JSONRecord {
     copy.facts.unselected = []
     copy.declaredProperties = []
     copy.facts.plan = []
+    copy.facts.lastLevels = []
     copy.facts.mayStopEverywhere = false
     copy.scenario?.trace = scenario?.trace?.withoutPresentation
     copy.actions = shownActions
@@ -69,7 +70,7 @@ extension Report: JSONRecord {
       copy.properties[index].trace = properties[index].trace?.published
       copy.properties[index].image?.lines = []
     }
-    return copy.json
+    return forecast.map { copy.json.with("estimate", $0.json) } ?? copy.json
   }
 }
 

@@ -128,9 +128,13 @@ package final class LogContext {
       if let codec = (try? layout(of: type))?.codec { return .bytes(codec.canonicalImage(of: value)) }
       return .bytes(Array(UnsafeRawBufferPointer(start: value, count: kind.size)))
     }
-    if let (wrapped, isNil) = kind.optional {
+    if let (wrapped, isNil, _) = kind.optional {
       // The wrapped value has the same address as the optional.
       return isNil(value) ? .unknown : argument(value, wrapped, argumentKind(wrapped), position, of: action)
+    }
+    // Swift makes the choices in `for: ["a", "b"]` optional if the effect assigns one to an optional.
+    if case let wanted = argumentKind(type), let (wrapped, _, wrapping) = wanted.optional, wrapped == given {
+      return wrapping(value) { argument($0, type, wanted, position, of: action) }
     }
     note("the mapping passes a value of type \(given) to action \(action.action), which expects \(type)")
     return .unknown
@@ -207,7 +211,10 @@ package final class LogContext {
   }
 }
 
-private typealias OptionalForm = (wrapped: Any.Type, isNil: (UnsafeRawPointer) -> Bool)
+private typealias OptionalForm = (
+  wrapped: Any.Type, isNil: (UnsafeRawPointer) -> Bool,
+  wrapping: (UnsafeRawPointer, (UnsafeRawPointer) -> StepPattern.Argument) -> StepPattern.Argument
+)
 
 /// An optional argument of a step. Nil means that the argument is unknown.
 private protocol OptionalValue {
@@ -216,6 +223,11 @@ private protocol OptionalValue {
 
 extension Optional: OptionalValue {
   fileprivate static var form: OptionalForm {
-    (Wrapped.self, { $0.assumingMemoryBound(to: Self.self).pointee == nil })
+    (
+      wrapped: Wrapped.self, isNil: { $0.assumingMemoryBound(to: Self.self).pointee == nil },
+      wrapping: { value, body in
+        withUnsafePointer(to: Self.some(value.assumingMemoryBound(to: Wrapped.self).pointee)) { body($0) }
+      }
+    )
   }
 }

@@ -17,7 +17,7 @@ import Testing
         """)
     #expect(written.errors.isEmpty)
     let source = try workspace.contents(of: "leader-lease.swift")
-    #expect(source.contains("struct LeaderLease<let clients: Int>: Specification {"))
+    #expect(source.contains("struct LeaderLease: Specification {"))
 
     // The smoke tests compile the template under the same name, so their cached build can be reused.
     #expect(try await workspace.run("new", "lock").code == 0)
@@ -29,11 +29,11 @@ import Testing
     #expect(!checked.output.contains("never enabled"))
   }
 
-  @Test func writesActions() async throws {
-    #expect(try await workspace.run("new", "lock", "--style", "actions").code == 0)
-    #expect(try workspace.contents(of: "lock.swift").contains("On(\"Grant\""))
+  @Test func writesRoles() async throws {
+    #expect(try await workspace.run("new", "lock", "--style", "program").code == 0)
+    #expect(try workspace.contents(of: "lock.swift").contains("Role("))
     let checked = try await workspace.run("lock.swift", "--verbose")
-    #expect(checked.output.contains("  forgetful server: violates \"mutual exclusion\" (as expected)\n"))
+    #expect(checked.output.contains("  careless server: violates \"mutual exclusion\" (as expected)\n"))
     #expect(checked.code == 0 && !checked.output.contains("never enabled"))
   }
 

@@ -191,6 +191,7 @@ package struct CheckpointReader {
   /// The number of unread words, not counting the checksums.
   package var rest: Int { file.count - sealWords - next }
 
+  package var outOfMemory: FileError { FileError(path, reason: "there is not enough memory to load it") }
   package func damaged(_ what: String) -> FileError { FileError(path, reason: "the checkpoint is damaged: \(what)") }
 
   package mutating func read() throws(FileError) -> UInt64 {

@@ -140,8 +140,9 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   }
 
   private func drive() async throws {
-    let request = try request()
+    var request = try request()
     let (runner, program, subject) = try await compile()
+    request.options.timeoutMilliseconds = timeout.limit?.millisecondsLeft
     let events = try await runner.ask(program, .drive(subject, request), about: nil, deadline: timeout.limit?.deadline)
     { event in
       guard case .line(let line) = event else { return "" }
@@ -170,7 +171,6 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     var options = DriveOptions(seed: seed.choose(), walks: walks)
     options.depth = depth
     options.maxStates = maxStates.count ?? options.maxStates
-    options.timeoutMilliseconds = timeout.limit?.milliseconds
     options.hidden = hidden
     options.hiddenSteps = hiddenSteps
     options.weights = Dictionary(weights) { _, last in last }

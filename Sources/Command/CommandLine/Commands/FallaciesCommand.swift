@@ -73,7 +73,8 @@ private struct FallacyCheck {
     check.fewestFaults = options.mostFaults
     check.allowsUnknownFaults = true
     check.options.checksLiveness = !options.safety
-    check.timeoutMilliseconds = limit.milliseconds
+    check.timeoutMilliseconds = limit.millisecondsLeft
+    CompilerWait.restart()
     let events = try await chosen.ask(.check(subject, check), deadline: limit.deadline)
     guard let report = events.report, let faults = report.faults else { throw CommandError.noReport }
     fixedInputs = report.facts.fixedInputs
@@ -121,7 +122,7 @@ private struct FallacyCheck {
 
   private func costs() async throws -> FallaciesReport.Outcome {
     let request = Request.Task.outcomes(
-      chosen.subject, goals: [], maxStates: nil, timeoutMilliseconds: limit.milliseconds)
+      chosen.subject, goals: [], maxStates: nil, timeoutMilliseconds: limit.millisecondsLeft)
     do {
       let events = try await chosen.ask(request, deadline: limit.deadline)
       guard case .outcomes(let report)? = events.last else { return .notModelled }

@@ -39,7 +39,8 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     let ledger = Ledger()
     let entry = ledger.open(.file, path, number: 0)
     let file = try SpecificationFile.file(at: path, with: compilation.companions, command: "mutate")
-    let runner = try ModelRunner(file, optimization: compilation.optimization.value)
+    let runner = try ModelRunner(
+      await Builds(of: file).fileWithSeparatedClosures(), optimization: compilation.optimization.value)
     let all = try await runner.models()
     let chosen = try choose(from: all, runner)
 
@@ -60,7 +61,7 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     let mutants = ofAllShards.indices.filter { shard.value?.contains($0) ?? true }.map { ofAllShards[$0] }
 
     let trial = try await MutantTrial(
-      chosen, isChosen: !models.names.isEmpty, runner, program, limit: limit.duration)
+      chosen, isChosen: !models.names.isEmpty, runner, program, limit: limit.timeLeft)
     if trial.models.isEmpty {
       let most = grouped(MutantTrial.maxStates)
       throw CommandError(

@@ -7,63 +7,66 @@ extension NewCommand.Style {
 
     /// A lock server: at most one client holds the lock.
     ///
-    /// Clients send requests, and the server sends grants. The network may reorder messages, but never loses them.
-    /// The second model shows what happens when the server forgets whom it has granted the lock to.
-    struct \(type)<let clients: Int>: Specification {
-      typealias Client = ID<Clients, clients>
-      enum Message: NetworkMessage { case request(Client), grant(Client), release(Client) }
+    /// The network may reorder messages, but never loses them. A client can give up waiting, and then sends a release.
+    /// The second model shows what happens when the server lets anybody release the lock.
+    struct \(type): Specification {
+      var clients = 3
+      /// Whether the server ignores a release by a client that does not hold the lock.
+      var checksOwner = true
 
-      /// Whether the server waits for the lock to be released before it grants it again.
-      var waitsForRelease = true
+      enum Phase { case idle, waiting, holding, done }
+      enum Message: NetworkMessage { case request(Int), grant(Int), release(Int) }
 
-      struct State: Variables {
-        var waiting = Client.Set()
-        var holding = Client.Set()
+      struct State {
+        var phase: [Phase]
         /// The client that holds the lock, as far as the server knows.
-        var granted: Client? = nil
-        var network = Network<8, Message>(.unordered)
+        var owner: Int? = nil
+        var network = UnboundedNetwork<Message>(.unordered)
       }
 
+      var initial: Initial<State> { State(phase: Array(repeating: .idle, count: clients)) }
+
       var actions: Actions<State> {
-        Action("Request", for: Client.self) { s, c in
-          !s.waiting.contains(c) && !s.holding.contains(c)
+        Action("Request", for: 0..<clients) { s, c in
+          s.phase[c] == .idle
         } then: { s, c in
-          s.waiting.insert(c)
+          s.phase[c] = .waiting
           s.network.send(.request(c))
         }
 
         On("Grant", \\.network, Message.request) { s, c in
-          s.granted == nil || !waitsForRelease
+          s.owner == nil
         } then: { s, c in
-          s.granted = c
+          s.owner = c
           s.network.send(.grant(c))
         }
 
         On("Acquire", \\.network, Message.grant) { s, c in
-          s.waiting.remove(c)
-          s.holding.insert(c)
+          if s.phase[c] == .waiting { s.phase[c] = .holding } else { s.network.send(.release(c)) }
         }
 
-        Action("Release", for: Client.self) { s, c in
-          s.holding.contains(c)
+        Action("Release", for: 0..<clients) { s, c in
+          s.phase[c] == .holding || s.phase[c] == .waiting
         } then: { s, c in
-          s.holding.remove(c)
+          s.phase[c] = .done
           s.network.send(.release(c))
         }
 
         On("Free", \\.network, Message.release) { s, c in
-          if s.granted == c { s.granted = nil }
+          if s.owner == c || !checksOwner { s.owner = nil }
         }
       }
 
       var properties: Properties<State> {
-        Always("mutual exclusion") { s in s.holding.count <= 1 }
-        Sometimes("a client holds the lock") { s in !s.holding.isEmpty }
+        Always("mutual exclusion") { s in s.phase.count { $0 == .holding } <= 1 }
+        Sometimes("a client holds the lock") { s in s.phase.contains(.holding) }
       }
 
+      func mayStop(_ s: State) -> Bool { s.phase.allSatisfy { $0 == .done } }
+
       static var models: Models {
-        Model("three clients", \(type)<3>())
-        Model("forgetful server", \(type)<2>(waitsForRelease: false)).expects(.violates("mutual exclusion"))
+        Model("three clients", \(type)())
+        Model("careless server", \(type)(checksOwner: false)).expects(.violates("mutual exclusion"))
       }
     }
 

@@ -20,8 +20,8 @@ struct NewCommand: ParsableCommand {
 
   @Option(
     help: """
-      The style of the specification: sequential programs that call a server, or guarded actions as in research \
-      papers. (default: program)
+      The style of the specification: guarded actions over Swift's collections, as in the tutorial, or a program of \
+      roles that call a server. (default: actions)
       """
   )
   var style: Style?
@@ -42,7 +42,7 @@ struct NewCommand: ParsableCommand {
     "ID", "Initial", "Int", "Kind", "Message", "Model", "Models", "Network", "NetworkMessage", "Optional", "Properties",
     "Protocol", "Self", "Set", "Sometimes", "Specification", "SpecificationProgram", "State", "String", "Swift", "Type",
     "Call", "Clients", "Line", "Locals", "Loop", "On", "Request", "Role", "Serve", "Service", "Variables", "Void",
-    "DistCheckSwift",
+    "DistCheckSwift", "Array", "Phase", "UnboundedNetwork",
   ]
 
   private static let flagsFile: String = "compile_flags.txt"
@@ -57,7 +57,7 @@ struct NewCommand: ParsableCommand {
     let type = try typeName(of: path)
     let url = URL(fileURLWithPath: path)
     let original = try from.map(Self.catalogued)
-    var files = [(path: path, text: original.map(Self.withoutCounts) ?? (style ?? .program).template(type: type))]
+    var files = [(path: path, text: original.map(Self.withoutCounts) ?? (style ?? .actions).template(type: type))]
 
     // Copy the files that the specification is compiled with into the same folder, unless they are already there.
     for directive in files[0].text.matches(of: SpecificationFile.directive) {

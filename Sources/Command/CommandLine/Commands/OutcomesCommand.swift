@@ -39,7 +39,7 @@ struct OutcomesCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     let chosen = try await choice.compile(for: "outcomes", faults: environment.faults).chosen
     let limit = timeout.limit
     let events = try await chosen.ask(
-      .outcomes(chosen.subject, goals: goals, maxStates: maxStates.count, timeoutMilliseconds: limit?.milliseconds),
+      .outcomes(chosen.subject, goals: goals, maxStates: maxStates.count, timeoutMilliseconds: limit?.millisecondsLeft),
       deadline: limit?.deadline)
     guard case .outcomes(let report)? = events.last else { throw CommandError.noReport }
     let command = report.undecided.map {

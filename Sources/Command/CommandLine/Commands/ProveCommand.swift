@@ -115,6 +115,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
         continue
       }
 
+      CompilerWait.restart()
       var choice = choice
       choice.constants.settings = settings[index]
       do {
@@ -148,7 +149,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     proving.infers = !skipsInference
     proving.knownLemmas = sweep.lemmas
     proving.questions = queriesFile.map { URL(filePath: $0).path }
-    proving.timeoutMilliseconds = timeout.limit?.milliseconds
+    proving.timeoutMilliseconds = timeout.limit?.millisecondsLeft
 
     let events = try await chosen.ask(.prove(chosen.subject, proving), deadline: timeout.limit?.deadline) { event in
       guard case .searched(let progress) = event, let activity = progress.activity else { return "" }

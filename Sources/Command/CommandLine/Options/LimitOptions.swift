@@ -1,8 +1,14 @@
 import ArgumentParser
+import DistCheckDriver
 
 /// The command supplies the option's help text.
 protocol TimeLimited {
   static var timeoutHelp: String { get }
+  var timeout: TimeoutOption<Self> { get }
+}
+
+extension TimeLimited {
+  func limitCompilation() { CompilerWait.setLimit(timeout.limit?.duration) }
 }
 
 struct TimeoutOption<Command: TimeLimited>: ParsableArguments {

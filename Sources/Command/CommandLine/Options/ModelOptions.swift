@@ -19,7 +19,8 @@ struct ConstantsOption: ParsableArguments {
       """
       Set a size or a constant, as in -D servers=5 or -D 'clients=["ann","bob"]'. This applies to the model named by \
       --model, or else to the first model. "check" and "prove" also take a range or a list, and run the model once \
-      for each value: -D servers=3...6, -D remembers=false...true, -D servers=3,5.
+      for each value: -D servers=3...6, -D remembers=false...true, -D servers=3,5. With an open range, as in \
+      -D servers=3..., "check" goes as far as the time allows.
       """,
       valueName: "name=value"))
   var settings: [String] = []
@@ -27,19 +28,37 @@ struct ConstantsOption: ParsableArguments {
 
 /// The fault budget, for every command that runs models.
 struct EnvironmentOptions: ParsableArguments {
+  fileprivate static let help: String = """
+    Override the model's fault budget. For example: none, 2 (two faults of any kind), or crash=1,loss=any (one crash, \
+    any number of losses, and no other faults).
+    """
+
+  @Option(help: ArgumentHelp(Self.help, valueName: "budget"))
+  var faults: String?
+
+  func validate() throws { if let faults { try Self.validate(faults, writtenAs: faults) } }
+
+  fileprivate static func validate(_ faults: String, writtenAs text: String) throws {
+    guard FaultBudget(faults) == nil else { return }
+    let advice =
+      text.contains("...")
+      ? "only distcheck check takes a range, and it must be open, as in crash=0..."
+      : "write none, a number up to 254, or kinds such as crash=1,loss=any"
+    throw ValidationError("--faults \(text): \(advice)")
+  }
+}
+
+/// The fault budget of `check`, whose limits can be open ranges.
+struct SweptEnvironmentOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      """
-      Override the model's fault budget. For example: none, 2 (two faults of any kind), or crash=1,loss=any (one \
-      crash, any number of losses, and no other faults).
-      """,
+      EnvironmentOptions.help + " An open range, as in crash=0..., goes as far as the time allows.",
       valueName: "budget"))
   var faults: String?
 
   func validate() throws {
-    if let faults, FaultBudget(faults) == nil {
-      throw ValidationError("--faults \(faults): write none, a number up to 254, or kinds such as crash=1,loss=any")
-    }
+    guard let faults else { return }
+    try EnvironmentOptions.validate(faults.replacing(/(\d)\.\.\.(?=,|$)/) { $0.1 }, writtenAs: faults)
   }
 }
 
@@ -62,7 +81,7 @@ struct StartOption: ParsableArguments {
     let all = try await runner.models()
     let scenarios = all.filter { $0.isScenario == true }.map(\.name)
     if scenarios.contains(name) { return [name] }
-    let values = ConstantSetting.combinations(try ConstantSetting.all(constants.settings))[0]
+    let values = ConstantSetting.combinations(try ConstantSetting.all(constants.settings, allowsOpenEnds: true))[0]
     if let model = await runner.model(of: name, among: all.filter { $0.isScenario != true } + all, values) {
       return [model]
     }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import DistCheckDriver
 
 /// A time: `90`, `90s`, `5m`, `2h`, `500ms`.
 struct TimeLimit {
@@ -6,6 +7,9 @@ struct TimeLimit {
   let duration: Duration
 
   var milliseconds: Int { Int(duration / .milliseconds(1)) }
+  /// The time that is left after waiting for the compiler.
+  var timeLeft: Duration { CompilerWait.timeLeft(of: duration) }
+  var millisecondsLeft: Int { Int(timeLeft / .milliseconds(1)) }
   var deadline: SpecificationProcess.Deadline { .init(limit: duration) }
 
   init(_ text: String, of option: String = "--timeout", examples: String = "90, 90s, 5m or 2h") throws {

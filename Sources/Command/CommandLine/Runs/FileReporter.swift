@@ -22,10 +22,12 @@ final class FileReporter {
   // MARK: Listing the work
 
   /// - Parameter number: Identifies the run among those of the file, so that shards can be merged.
-  func plan(_ model: ModelRunner.Model, _ values: ConstantValues, number: Int) -> PlannedRun {
-    let name = ([model.name] + values.map { "\($0.name)=\($0.value)" }).joined(separator: ", ")
+  func plan(_ model: ModelRunner.Model, _ values: ConstantValues, faults: ConstantValues = [], number: Int)
+    -> PlannedRun
+  {
+    let name = ([model.name] + (values + faults).map { "\($0.name)=\($0.value)" }).joined(separator: ", ")
     let opened = specification(of: model).open(.model, name, number: number)
-    return PlannedRun(model: model, values: values, entry: opened)
+    return PlannedRun(model: model, values: values, faults: faults, entry: opened)
   }
 
   func skip(_ model: ModelRunner.Model, because reason: Ledger.Reason) {
@@ -48,6 +50,7 @@ final class FileReporter {
 
   /// Does the work of one run. An error fails only this run, unless it is a usage error.
   func attempt(_ run: PlannedRun, _ body: () async throws -> Void) async throws {
+    defer { CompilerWait.restart() }
     do {
       try await body()
     } catch let error as CommandError where error.status != .usage {
@@ -100,6 +103,8 @@ final class FileReporter {
 struct PlannedRun {
   let model: ModelRunner.Model
   let values: ConstantValues
+  /// The limits of the fault budget that an open sweep varies.
+  var faults: ConstantValues = []
   let entry: Ledger.Entry
 }
 

@@ -9,7 +9,7 @@ struct ModelRunner: Sendable {
   /// The build that handles requests, unless the caller asks for another.
   private(set) var kind: Build.Kind
   /// A fault budget that overrides the models' own budgets.
-  private let faults: String?
+  var faults: String?
   /// The names of the `Show` values that traces should include. If this is empty, traces include them all.
   private let shownValues: [String]
 
@@ -112,12 +112,12 @@ struct ModelRunner: Sendable {
 
   /// Returns a program's cached models, or else the models that `list` reports. A list without failures is cached.
   static func models(of program: URL, list: () async throws -> [Event]) async rethrows -> [Model] {
-    if let models = CacheEntry.models(of: program) { return models.withResemblances }
+    if let models = CacheEntry.models(of: program) { return models.withResemblances.withSmallerModels }
     let models = try await list().compactMap { event -> Model? in
       if case .model(let model) = event { model } else { nil }
     }
     if isFlawless(models) { CacheEntry.keep(models, of: program) }
-    return models.withResemblances
+    return models.withResemblances.withSmallerModels
   }
 
   static func isFlawless(_ models: [Model]) -> Bool { !models.isEmpty && models.allSatisfy { $0.failure == nil } }

@@ -71,7 +71,11 @@ package final class Builds: Sendable {
   package func program(_ build: Build, _ manner: Manner = .shown) async throws -> URL {
     var build = build
     if build.kind == .flat && flatFailure != nil { build.kind = .optimized }
-    let outcome = try await outcome(build, role: manner == .background ? .background : .disposable)
+    let role: ChildProcess.Role = manner == .background ? .background : .disposable
+    let outcome =
+      manner == .shown
+      ? try await waiting(for: description(of: build)) { [self, build] in try await self.outcome(build, role: role) }
+      : try await outcome(build, role: role)
     if let failure = outcome.flatFailure {
       state.withLock { $0.flatFailure = failure }
       return try await program(build, manner)
@@ -83,6 +87,27 @@ package final class Builds: Sendable {
       throw error
     }
     return try outcome.program.get()
+  }
+
+  private func waiting<Value: Sendable>(for subject: String, _ work: @escaping @Sendable () async throws -> Value)
+    async throws -> Value
+  {
+    try await CompilerWait.waiting(
+      activity: { [file] in
+        let place = file.slowExpressions.unlimitedPlace
+        return "compiling \(subject)"
+          + (place.map { "; the expression at \($0) is slow to type-check, so split it or declare its types" } ?? "")
+      },
+      notify: { [self] notice in
+        // The progress line already says what is being compiled.
+        let isShown = Terminal.showsProgress && file.slowExpressions.unlimitedPlace == nil
+        if !isShown && isNew(notice) { Terminal.inform(notice) }
+      }, work)
+  }
+
+  /// The file, changed where the type checker needs that; see `SeparatedClosures`.
+  package func fileWithSeparatedClosures() async throws -> SpecificationFile {
+    try await compiler.fileWithSeparatedClosures()
   }
 
   private var sourceTexts: [String: String] { Dictionary(file.sources.map { ($0.path, $0.source) }) { $1 } }
@@ -98,7 +123,9 @@ package final class Builds: Sendable {
     try await CompilerTrial(compiler.toolchain).require(feature)
   }
 
-  package func sil(of version: SpecificationFile) async throws -> String { try await compiler.sil(of: version) }
+  package func sil(of version: SpecificationFile) async throws -> String {
+    try await waiting(for: file.path) { [compiler] in try await compiler.sil(of: version) }
+  }
 
   private func outcome(_ build: Build, role: ChildProcess.Role) async throws -> SpecificationCompiler.Outcome {
     while true {

@@ -59,8 +59,7 @@ extension SpecificationCompiler {
 
     let work = try cache.workFolder()
     let generated = try work.write(main(distinct) + CapacityProbe.declarations, to: GeneratedSource.mainName)
-    let paths = try file.sources.map { try work.write($0.source, to: $0.name) }
-    let arguments = frontendArguments(["-typecheck", generated]) + paths
-    return probe.answers(after: try await run(toolchain.compiler, arguments, in: work))
+    let arguments = frontendArguments(["-typecheck", generated])
+    return probe.answers(after: try await runCompiler(arguments, on: file.sources.map(\.source), in: work))
   }
 }

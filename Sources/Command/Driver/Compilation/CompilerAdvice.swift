@@ -20,6 +20,9 @@ enum CompilerAdvice {
     [
       /this guard is not followed by an effect/:
         needsEffect,
+      /this key path has a subscript/:
+        "give each network or container a field of its own, or keep all messages in one network; to choose from the "
+        + "entry of one identity, write for: Node.self, each: { s, n in s.inbox[n] }",
       /value of type '\w*KeyPath<.*, Store<.*' to expected argument type '.*WatchedStore</:
         "a Watch needs a store that keeps a history of its changes: WatchedStore<Key, keys, Value, capacity, history>",
       /value of type '\w*KeyPath<.*, (?:Watched)?Store<.*' to expected argument type '.*(?:Service|Method)</:
@@ -117,13 +120,16 @@ enum CompilerAdvice {
 
   private static func hints(for diagnostics: String, sources: [String: String]) -> [Hint] {
     let files = sources.mapValues(SourceTokens.init)
+    let texts = Diagnostics.hasSyntaxError(diagnostics) ? [:] : sources
+    let mistakes = Dictionary(uniqueKeysWithValues: zip(texts.keys, CallMistake.all(in: Array(texts.values))))
     var given: Set<String> = []
     var hints: [Hint] = []
     for line in diagnostics.split(whereSeparator: \.isNewline) {
       guard let (_, path, row, column, text) = line.wholeMatch(of: /(\S.*?):(\d+):(\d+): error: (.*)/)?.output,
         let errorLine = Int(row), let code = files[String(path)],
         let index = code.index(line: errorLine, column: Int(column) ?? 0),
-        let advice = advice(for: CompilerMessage(text: text, code: code, index: index)),
+        case let mistake = mistakes[String(path)]?.last(where: { $0.call.tokens.contains(index) }),
+        let advice = advice(for: CompilerMessage(text: text, code: code, index: index), mistake?.repair),
         given.insert(advice.text).inserted
       else { continue }
 
@@ -133,9 +139,16 @@ enum CompilerAdvice {
     return hints
   }
 
-  private static func advice(for error: CompilerMessage) -> Advice? {
+  /// - Parameter repair: The repair of the innermost mistaken call around the error.
+  private static func advice(for error: CompilerMessage, _ repair: CallMistake.Repair?) -> Advice? {
     if let advice = adviceForOwnType(error) ?? adviceForGuess(error) { return advice }
+    guard let repair else { return advice(forMessageOf: error) }
 
+    let isMisled = repair.misleadsCompiler || Diagnostics.isTooComplex(error.text)
+    return (isMisled ? nil : advice(forMessageOf: error)) ?? Advice(repair.text, at: repair.token)
+  }
+
+  private static func advice(forMessageOf error: CompilerMessage) -> Advice? {
     if let rule = rules.first(where: { error.text.contains($0.key) }) {
       return Advice(rule.value.replacing(field, with: error.field))
     }

@@ -180,7 +180,7 @@ struct DeclaredTypes {
       case "case":
         guard let owner else { continue }
         if before.last?.text == "indirect" { declarations[owner].isReference = true }
-        let type = Typing.annotation([SourceWord(text: declarations[owner].name, startsLine: false)])
+        let type = Typing.annotation([SourceWord(text: declarations[owner].name, startsLine: false, token: 0)])
         for item in rest.statement.items {
           constants[item[item.startIndex].text, default: []].append(type)
           guard item.dropFirst().first?.text == "(" else { continue }

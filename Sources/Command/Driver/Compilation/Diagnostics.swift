@@ -1,7 +1,7 @@
 import DistCheckReporting
 
 enum Diagnostics {
-  private static let tooComplex: String = "in reasonable time"
+  static func isTooComplex(_ text: some StringProtocol) -> Bool { text.contains("in reasonable time") }
 
   static func hasSyntaxError(_ text: String) -> Bool {
     text.contains(/:\d+: error: (?:expected |consecutive statements|unterminated |extraneous '\}')/)
@@ -74,6 +74,6 @@ enum Diagnostics {
     message.hasPrefix("cannot infer ") || message.hasSuffix(" could not be inferred")
       || message.contains(/'KeyPath<[^']*, Value>'/) || message.contains("type '[Action<State>]'")
       || message.hasSuffix(" requires a contextual type")
-      || message.contains(tooComplex)
+      || isTooComplex(message)
   }
 }

@@ -28,6 +28,24 @@ package enum SourceHints {
     }
   }
 
+  /// The line that declares a field of an identity type, and the declaration of an optional to take its place.
+  package static func optionalDeclaration(of field: String, in file: SpecificationFile) -> (
+    path: String, line: Int, text: String
+  )? {
+    let declaration =
+      /\s*((?:@\w+ +)*var +(\w+))(?: *: *([\w.<>, ]+?) *= *[^\n,;{}]+| *= *([\w.]+)\(\w+\)) *(?:\/\/.*)?/
+    let found = file.sources.flatMap { source in
+      source.source.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated().compactMap {
+        index, line -> (path: String, line: Int, text: String)? in
+        guard let match = line.wholeMatch(of: declaration), match.2 == field, let type = match.3 ?? match.4 else {
+          return nil
+        }
+        return (source.path, index + 1, "\(match.1): \(type.hasSuffix("?") ? type : type + "?") = nil")
+      }
+    }
+    return found.count == 1 ? found[0] : nil
+  }
+
   /// Whether some type has its own `==`, but leaves `hash(into:)` to the compiler. Such a type can be found in a set or
   /// not, depending on the set's seed.
   static func definesEqualityWithoutHash(_ sources: [String]) -> Bool {

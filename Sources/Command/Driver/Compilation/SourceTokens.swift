@@ -53,6 +53,15 @@ struct SourceTokens {
 
   func line(of index: Int) -> Int { tokens[index].line }
 
+  func lines(of indices: ClosedRange<Int>) -> ClosedRange<Int> {
+    line(of: indices.lowerBound)...line(of: indices.upperBound)
+  }
+
+  /// The line and the column of a token, as a diagnostic writes them.
+  func position(of index: Int) -> String {
+    "\(line(of: index)):\(tokens[index].offset - lineStarts[line(of: index) - 1] + 1)"
+  }
+
   /// Whether a token is the first in its line, or lies beyond the end of the file.
   func startsLine(_ index: Int) -> Bool {
     guard tokens.indices.contains(index), index > 0 else { return true }

@@ -5,6 +5,8 @@ struct SourceWord {
 
   let text: String
   let startsLine: Bool
+  /// The index in `SourceTokens`. For a string, it is that of the next token.
+  let token: Int
   /// For an opening parenthesis, square bracket or brace, the distance to the matching one. Otherwise 0.
   var span: Int = 0
 
@@ -13,14 +15,16 @@ struct SourceWord {
     var words: [SourceWord] = []
     var openers: [Int] = []
     var end = 0
-    for token in code.tokens {
+    for (index, token) in code.tokens.enumerated() {
       // Between two tokens, there are only spaces, comments and strings.
       var startsLine = false
       var isBlank = true
       while end < token.offset {
         if isBlank, bytes[end] > UInt8(ascii: " ") {
           isBlank = false
-          if bytes[end] != UInt8(ascii: "/") { words.append(SourceWord(text: string, startsLine: startsLine)) }
+          if bytes[end] != UInt8(ascii: "/") {
+            words.append(SourceWord(text: string, startsLine: startsLine, token: index))
+          }
         }
         if bytes[end] == UInt8(ascii: "\n") { startsLine = true }
         end += 1
@@ -32,7 +36,7 @@ struct SourceWord {
         if let opener = openers.popLast() { words[opener].span = words.count - opener }
       default: break
       }
-      words.append(SourceWord(text: token.text, startsLine: startsLine))
+      words.append(SourceWord(text: token.text, startsLine: startsLine, token: index))
       end += token.text.utf8.count
     }
     return words

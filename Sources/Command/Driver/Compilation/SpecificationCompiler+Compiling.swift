@@ -34,7 +34,11 @@ extension SpecificationCompiler {
     let usesOptimizer = build.kind == .optimized && !omittedStages.contains(.inlining)
     let optimizer = usesOptimizer ? toolchain.optimizer : nil
     let product = try await productArguments(for: build, hasOptimizer: optimizer != nil)
-    let result = try await run(toolchain.compiler, compilerArguments(for: build, files, in: work) + product, in: work)
+    let result = try await typeChecking(files.texts, liftsLimit: false) { texts, limit in
+      _ = try writeInputFiles(main: main, texts: texts, in: work)
+      let arguments = limit.flatMap { ["-Xfrontend", $0] } + compilerArguments(for: build, files, in: work)
+      return try await run(toolchain.compiler, arguments + product, in: work)
+    }
     let output = result.output + result.errors
 
     try await checkDiskAndToolchain(result, output: output)
@@ -50,10 +54,13 @@ extension SpecificationCompiler {
     let promoted = ForgottenEffects.promote(in: output, sources: files.textsByCompiledPath)
     diagnostics = Diagnostics.filter(promoted, sources: files.sources, generated: files.generated)
     if !result.isSuccess, mayMisplaceErrors(in: output) {
-      let errors = try await errorsOfIsolatedStatements(main: main)
+      let isSlow = limitsTypeChecker && noteSlowPlace(in: output)
+      // Without a role, a limit that the file has exceeded is no sign of a mistake.
+      let isOnlySlow = isSlow && !hasPrograms || !limitsTypeChecker && Diagnostics.isTooComplex(output)
+      let errors = isOnlySlow ? "" : try await errorsOfIsolatedStatements(main: main, isLimited: false)
       if !errors.isEmpty {
         diagnostics = errors
-      } else if hasPrograms, limitsTypeChecker {
+      } else if limitsTypeChecker, hasPrograms || isSlow {
         // The file may be correct, and merely hard to type-check.
         var fallback = self
         fallback.limitsTypeChecker = false
@@ -103,9 +110,8 @@ extension SpecificationCompiler {
 
   /// All arguments except those of `productArguments`.
   private func compilerArguments(for build: Build, _ files: InputFiles, in work: WorkFolder) -> [String] {
-    let limit = typeCheckerLimit.flatMap { ["-Xfrontend", $0] }
     let flags = build.flags(forCollections: usesCollections, mayOptimize: !omittedStages.contains(.optimization))
-    let options = flags + limit + moduleArguments + argumentsForSIL(of: build, in: work)
+    let options = flags + moduleArguments + argumentsForSIL(of: build, in: work)
     return options + [files.generated] + files.compiledPaths + ["-o", work.program.path]
   }
 
@@ -141,7 +147,7 @@ extension SpecificationCompiler {
     return !Diagnostics.hasSyntaxError(output)
   }
 
-  private func rejection(diagnostics: String) -> Rejection {
+  func rejection(diagnostics: String) -> Rejection {
     let error = CommandError.doesNotCompile(
       "\(file.path): does not compile", diagnostics: diagnostics, explanation: explanation(of: diagnostics))
     return Rejection(error: error)

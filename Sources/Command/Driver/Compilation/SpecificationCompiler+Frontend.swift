@@ -24,12 +24,6 @@ extension SpecificationCompiler {
   /// Whether the file seems to declare a `Role`.
   var hasPrograms: Bool { file.sources.contains { $0.source[...].has("Role(") } }
 
-  /// The frontend's arguments that limit the type checker's work, so that it reports mistakes quickly. The programs in
-  /// Examples need less than a tenth of this limit.
-  var typeCheckerLimit: [String] {
-    hasPrograms && limitsTypeChecker && Build.savesTime ? ["-solver-scope-threshold=10000"] : []
-  }
-
   // MARK: Examining a file
 
   /// Runs the compiler on a version of the file and its companions, in place and without producing a program.
@@ -71,18 +65,21 @@ extension SpecificationCompiler {
   }
 
   /// Type-checks the statements of the file separately, to locate a mistake that Swift blames on a whole closure.
-  func errorsOfIsolatedStatements(main: String) async throws -> String {
+  func errorsOfIsolatedStatements(main: String, isLimited: Bool) async throws -> String {
     let work = try cache.workFolder()
-    let texts = file.sources.map(\.source)
+    let separated = separated(file.sources.map(\.source))
+    let texts = separated.map(\.text)
     let versions = zip(texts, StatementSyntax.all(in: texts)).map(IsolatedStatements.init)
     let generated = try work.write(main + IsolatedStatements.support, to: GeneratedSource.mainName)
     let sources = try zip(file.sources, versions).map { source, version in
       (path: source.path, compiled: try work.write(version.text, to: source.name))
     }
 
-    let arguments = frontendArguments(["-typecheck", generated]) + sources.map(\.compiled)
+    let limit = isLimited ? Self.typeCheckerLimit : []
+    let arguments = frontendArguments(["-typecheck", generated] + limit) + sources.map(\.compiled)
     let output = try await run(toolchain.compiler, arguments, in: work).errors
     let errors = zip(versions, sources).map { version, source in version.errors(in: output, path: source.compiled) }
-    return Diagnostics.filter(errors.joined(), sources: sources, generated: generated)
+    return Diagnostics.filter(
+      zip(separated, errors).map { $0.restored($1) }.joined(), sources: sources, generated: generated)
   }
 }

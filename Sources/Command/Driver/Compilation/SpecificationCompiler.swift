@@ -10,7 +10,7 @@ import Synchronization
 /// work folder, and moves the program into the cache.
 ///
 /// The extensions have the details: cache keys (`+Cache`), one run of the Swift compiler (`+Compiling`), runs that
-/// produce no program (`+Frontend`), `+Optimization`, `+Linking`, `+Flat` and `+Inspection`.
+/// produce no program (`+Frontend`), `+Optimization`, `+Linking`, `+TypeChecking`, `+Flat` and `+Inspection`.
 ///
 /// The compiler keeps these invariants:
 ///
@@ -32,8 +32,7 @@ struct SpecificationCompiler: Sendable {
   var knownIR: String?
   /// The part of every cache key that identifies distcheck and the toolchain.
   let identity: String
-  /// Whether the type checker should give up early in a file that declares a `Role`, where diagnosing a mistake can
-  /// take a very long time.
+  /// Whether the type checker should give up early; see `typeChecking`.
   var limitsTypeChecker: Bool = true
   /// Every lookup in the cache needs these parts of the generated source, and scanning for them is slow.
   private let traits: LazyText = LazyText()
@@ -146,6 +145,7 @@ struct SpecificationCompiler: Sendable {
   private func writeProgram(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String)
     async throws
   {
+    try await refuseMistakenCalls(main: main, &diagnostics)
     let declarations = try await declarationsForBoundedNetworks(in: build)
     if build.kind == .flat {
       return try await compileFlat(build, declarations: declarations, in: work, &diagnostics)

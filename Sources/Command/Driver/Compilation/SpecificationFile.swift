@@ -13,6 +13,7 @@ package struct SpecificationFile: Sendable {
   /// Whether every build needs the code of the `Inductive` properties.
   package var isForProofs: Bool = false
   let knownFacts: KnownFacts = KnownFacts()
+  let slowExpressions: SlowExpressions = SlowExpressions()
   let packageBuild: PackageBuild = PackageBuild()
 
   /// The declaration of a struct, such as `struct Raft<let servers: Int>: Specification`.

@@ -65,18 +65,16 @@ extension SpecificationCompiler {
     let texts = sources.texts
     let main = GeneratedSource.flatMain(for: file, build: build) + additions(to: build) + sources.aliases
     let generated = try work.write(main, to: GeneratedSource.mainName)
-    let paths = try zip(file.sources, texts).map { try work.write($1, to: $0.name) }
 
     let optimizer = omittedStages.contains(.inlining) ? nil : toolchain.optimizer
     let output = optimizer == nil ? work.scratch.appending(path: "flat.o").path : work.program.path
     let flags = build.flags(forCollections: true, mayOptimize: !omittedStages.contains(.optimization))
     // Without the implicit import, the methods that return flat arrays would not be visible in the user's files.
     let imports = ["-Xfrontend", "-import-module", "-Xfrontend", "DistCheckFlat", "-suppress-warnings"]
-    let result = try await run(
-      toolchain.compiler,
-      flags + imports + moduleArguments(named: Self.flatModule) + [generated] + paths
-        + ["-o", output, optimizer == nil ? "-c" : "-emit-irgen"], in: work)
-    guard result.isSuccess else { throw FlatFailure(rewriting: rewriting(after: result.errors, in: paths[0])) }
+    let arguments = flags + imports + moduleArguments(named: Self.flatModule) + [generated]
+    let product = ["-o", output, optimizer == nil ? "-c" : "-emit-irgen"]
+    let result = try await runCompiler(arguments + product, on: texts, in: work)
+    guard result.isSuccess else { throw FlatFailure(rewriting: rewriting(after: result.errors)) }
 
     let code = String(decoding: try Data(contentsOf: URL(fileURLWithPath: output)), as: UTF8.self)[...]
     let hasNativeTables = code.has("_DictionaryStorage") || code.has("$sSD17dictionaryLiteral")
@@ -111,10 +109,11 @@ extension SpecificationCompiler {
     return diagnostics.isEmpty
   }
 
-  private func rewriting(after errors: String, in path: String) -> Rewriting {
-    guard let (_, file, line, message) = errors.firstMatch(of: /(?m)^(.+?):(\d+):\d+: error: (.*)$/)?.output else {
+  private func rewriting(after errors: String) -> Rewriting {
+    guard let (_, path, line, message) = errors.firstMatch(of: /(?m)^(.+?):(\d+):\d+: error: (.*)$/)?.output else {
       return .unused(because: "the compiler fails on the rewritten file")
     }
-    return .unused(because: "the rewritten file does not compile: \(message)", line: file == path ? Int(line) : nil)
+    let isInMainFile = path.hasSuffix("/" + file.sources[0].name)
+    return .unused(because: "the rewritten file does not compile: \(message)", line: isInMainFile ? Int(line) : nil)
   }
 }

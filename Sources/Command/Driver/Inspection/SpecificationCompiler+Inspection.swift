@@ -50,11 +50,10 @@ extension SpecificationCompiler {
 
   private func unoptimizedSIL() async throws -> String {
     let work = try cache.workFolder()
-    let texts = file.sources.map(\.source)
     let main = try work.write(main(Build(.unoptimized)), to: GeneratedSource.mainName)
-    let paths = try zip(file.sources, texts).map { try work.write($1, to: $0.name) }
     let flags = Build(.unoptimized).flags(forCollections: false, mayOptimize: false)
-    return try await emitSIL(flags + moduleArguments + [main] + paths, in: work)
+    let arguments = flags + moduleArguments + [main] + Self.argumentsForOnlySIL(in: work)
+    return try sil(after: await runCompiler(arguments, on: file.sources.map(\.source), in: work), in: work)
   }
 
   private func sil(ofModule name: String, _ arguments: [String]) async throws -> String {
@@ -62,14 +61,18 @@ extension SpecificationCompiler {
     if let entry = cache.program(for: inputs), let data = try? Data(contentsOf: entry) {
       return String(decoding: data, as: UTF8.self)
     }
-    let sil = try await emitSIL(["-Onone", "-wmo", "-gline-tables-only"] + arguments, in: try cache.workFolder())
+    let work = try cache.workFolder()
+    let all = ["-Onone", "-wmo", "-gline-tables-only"] + arguments + Self.argumentsForOnlySIL(in: work)
+    let sil = try sil(after: await run(toolchain.compiler, all, in: work), in: work)
     if !modules.areOutdated { try? store(sil, inputs: inputs) }
     return sil
   }
 
-  private func emitSIL(_ arguments: [String], in work: WorkFolder) async throws -> String {
-    let output = ["-emit-sil", "-suppress-warnings", "-o", Self.silFile(in: work).path] + Self.withLocations
-    let result = try await run(toolchain.compiler, arguments + output, in: work)
+  private static func argumentsForOnlySIL(in work: WorkFolder) -> [String] {
+    ["-emit-sil", "-suppress-warnings", "-o", silFile(in: work).path] + withLocations
+  }
+
+  private func sil(after result: ChildProcess.Result, in work: WorkFolder) throws -> String {
     guard result.isSuccess else { throw unreadable(": \(result.errors.prefix { $0 != "\n" })") }
     return String(decoding: try Data(contentsOf: Self.silFile(in: work)), as: UTF8.self)
   }

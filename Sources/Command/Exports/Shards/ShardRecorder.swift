@@ -22,7 +22,7 @@ package final class ShardRecorder: Recorder {
   package func record(_ event: RunEvent) {
     switch event {
     case .beganSweep: isInSweep = true
-    case .endedSweep: isInSweep = false
+    case .endedSweep, .endedOpenSweep: isInSweep = false
     case .checked(let report, let context): write(report.json, context)
     case .simulated(let report, let context): write(report.json, context)
     case .mutated(let report): write(report.json, RunEvent.Context(values: [], isChosen: false))

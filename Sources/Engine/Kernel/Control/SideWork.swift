@@ -68,8 +68,8 @@ package enum SideWork: String, Sendable {
     package var note: String {
       switch reason {
       case .share: "\(work.title) was stopped early, because it had used its share of the time or the memory"
-      case .timeout: "\(work.title) was stopped by --timeout"
-      case .memory: "\(work.title) was stopped by --memory"
+      case .timeout: "\(work.title) was stopped by the time limit"
+      case .memory: "\(work.title) was stopped by the memory limit"
       case .interrupt: "\(work.title) was interrupted"
       case .unavailable: "\(work.title) cannot run on this system"
       case .inLibrary:

@@ -32,7 +32,7 @@ public struct FaultBudget: Equatable, Sendable {
   package func allows(_ kind: FaultKind) -> Bool { total > 0 && limit(of: kind) > 0 }
 
   /// The largest limit that can be enforced. A larger limit is treated as unlimited.
-  static let maxOfOneKind = 254
+  package static let maxOfOneKind = 254
 }
 
 /// In a dictionary literal, kinds that are not named get a limit of 0.

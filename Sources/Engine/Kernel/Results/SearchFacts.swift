@@ -58,6 +58,8 @@ package struct SearchFacts: Equatable, Sendable {
   package var start: String?
   /// The fields that make the state space large, or nil if they were not analysed.
   package var size: SizeAnalysis?
+  /// The numbers of states in the last complete levels of a breadth-first search that was stopped.
+  package var lastLevels: [Int] = []
 
   package init() {}
 

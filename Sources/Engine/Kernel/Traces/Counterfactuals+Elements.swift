@@ -18,22 +18,69 @@ extension Counterfactuals {
   private static let maxPieces: Int = 200
   private static let maxAlternatives: Int = 8
 
-  /// Describes the pieces of a decisive part that matter, such as `nodes[1].role = leader`. Returns nil if the part is
-  /// not an array or a dictionary, or if all of it matters.
+  /// Describes decisive parts, such as `nodes[1].role = leader`. Of an array or a dictionary, only the pieces that matter
+  /// are shown.
   ///
-  /// - Parameter most: The number of texts above which whole elements are named instead of their fields.
-  func elementTexts(of index: Int, most: Int, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> [String]? {
+  /// - Parameter goal: A state from which all the parts have to take their values together, if none is decisive alone.
+  /// - Returns: The texts, and a test of whether another state has the same values in the places that they name.
+  func texts(
+    of indices: [Int], against property: String, toward goal: [UInt64]? = nil,
+    _ holds: @escaping (UnsafeRawPointer) -> Bool
+  ) -> (texts: [String], areTrue: ([UInt64]) -> Bool)? {
+    let whole = indices.map { text(of: $0, against: property, holds) }
+    guard !isOver, indices.count <= Trace.maxParts else { return nil }
+
+    var texts: [String] = []
+    var paths: [Int: [String]] = [:]
+    for (position, index) in indices.enumerated() {
+      let others = indices.filter { $0 != index }.map { parts[$0] }
+      background = goal.map { goal in others.map { ($0, bytes(of: $0, in: goal)) } } ?? []
+      let room = Trace.maxParts - texts.count - (indices.count - position - 1)
+      let narrowed = elementTexts(of: index, most: room, holds)
+      texts += narrowed?.texts ?? [whole[position]]
+      paths[index] = narrowed?.paths
+    }
+    background = []
+    if isOver {
+      texts = whole
+      paths = [:]
+    }
+
+    func values(in state: [UInt64]) -> [[UInt8]] {
+      indices.flatMap { index -> [[UInt8]] in
+        let value = bytes(of: parts[index], in: state)
+        guard let named = paths[index] else { return [value] }
+        return pieces(of: parts[index], in: value).filter { named.contains($0.path) }.map(\.bytes)
+      }
+    }
+    return (texts, { [own] in values(in: $0) == values(in: own) })
+  }
+
+  /// Returns nil if the part is not an array or a dictionary, or if all of it matters.
+  ///
+  /// - Parameter most: The number of texts above which the fields of each element share one.
+  private func elementTexts(of index: Int, most: Int, _ holds: @escaping (UnsafeRawPointer) -> Bool)
+    -> (texts: [String], paths: [String]?)?
+  {
     let part = parts[index]
-    if let text = neededElements(of: part, holds) { return [text] }
+    if let text = neededElements(of: part, holds) { return ([text], nil) }
     let all = pieces(of: part, in: bytes(of: part, in: own))
     let decisive = decisivePieces(of: index, holds)
     guard !decisive.isEmpty, decisive.count < all.count else { return nil }
-    if decisive.count <= most { return decisive.map(\.text) }
+    if decisive.count <= most { return (decisive.map(\.text), decisive.map(\.path)) }
 
-    let entries = part.layout.value(at: bytes(of: part, in: own)).indexedEntries ?? []
-    let elements = entries.filter { entry in decisive.contains { $0.element == "\(part.path)[\(entry.key)]" } }
-    return elements.count == entries.count || elements.count > most
-      ? nil : elements.map { "\(part.path)[\($0.key)] = \($0.value)" }
+    let elements = decisive.map(\.element).withoutRepetitions.map { element -> String in
+      let fields = decisive.filter { $0.element == element }
+      guard fields.count > 1 else { return fields[0].text }
+      let values = fields.map { "\($0.path.dropFirst(element.count + 1)): \($0.layout.value(at: $0.bytes))" }
+      return "\(element) has \(values.joined(separator: ", "))"
+    }
+    return (elements.count <= most ? elements : [elements.joined(separator: "; ")], decisive.map(\.path))
+  }
+
+  /// Describes the pieces of a part that have these paths.
+  func texts(at paths: [String], of index: Int) -> [String] {
+    pieces(of: parts[index], in: bytes(of: parts[index], in: own)).filter { paths.contains($0.path) }.map(\.text)
   }
 
   /// The paths of the pieces of a part that can each make a predicate true.
@@ -59,10 +106,31 @@ extension Counterfactuals {
     let changed = current.filter { piece in
       alternatives[group(piece)]!.contains { $0 != piece.bytes && isTrue([(part, piece.replacing($0))], holds) }
     }
-    return current.filter { piece in
+    let alone = current.filter { piece in
       if changed.contains(where: { $0.element == piece.element }) { return changed.contains { $0.path == piece.path } }
       return piece.removing.map { isTrue([(part, $0())], holds) } ?? false
     }
+    return alone.isEmpty ? piecesDecidingTogether(current, of: part, holds) : alone
+  }
+
+  /// A minimal set of pieces that make a predicate true if they all take their values from another value of the part.
+  private func piecesDecidingTogether(_ current: [Piece], of part: Part, _ holds: @escaping (UnsafeRawPointer) -> Bool)
+    -> [Piece]
+  {
+    let paths = current.map(\.path)
+    guard
+      var value = others(than: part).first(where: {
+        pieces(of: part, in: $0).map(\.path) == paths && isTrue([(part, $0)], holds)
+      })
+    else { return [] }
+
+    var needed: [Piece] = []
+    for (position, piece) in current.enumerated() {
+      guard case let other = pieces(of: part, in: value)[position], other.bytes != piece.bytes else { continue }
+      let restored = other.replacing(piece.bytes)
+      if isTrue([(part, restored)], holds) { value = restored } else { needed.append(piece) }
+    }
+    return needed
   }
 
   /// For an array that grows or shrinks, names the elements whose removal would make a predicate true.

@@ -17,6 +17,8 @@ final class Counterfactuals {
   private(set) var parts: [Part] = []
   /// For each group, the values that its parts had during the execution.
   private var values: [[[UInt8]]] = []
+  /// Changes that every trial makes first.
+  var background: [Replacement] = []
   private var budget = 20_000
   /// The remaining budget for trials that change two parts of the state at once.
   private var pairs = 5_000
@@ -90,7 +92,7 @@ final class Counterfactuals {
     isOver = isOver || budget <= 0 || limit.isReached
     if isOver { return false }
     let bytes = UnsafeMutableRawPointer(state)
-    for (part, value) in replacements {
+    for (part, value) in background + replacements {
       value.withUnsafeBytes { (bytes + part.offset).copyMemory(from: $0.baseAddress!, byteCount: value.count) }
     }
     defer { state.update(from: own, count: own.count) }
@@ -158,8 +160,12 @@ final class Counterfactuals {
       return old == new ? position(of: part) : "\(part.threadName) went from \"\(old)\" to \"\(new)\""
     }
     let changes = Value.changes(from: old, to: new, path: part.path)
-    guard let change = changes.first(where: { decisive.contains(where: $0.path.hasPrefix) }) ?? changes.first else {
-      return "\(part.path) = \(new)"
+    let relevant = changes.first { change in
+      decisive.contains { change.path.hasPrefix($0) || $0.hasPrefix(change.path) }
+    }
+    guard let change = relevant ?? (decisive.isEmpty ? changes.first : nil) else {
+      let pieces = texts(at: decisive, of: index)
+      return pieces.isEmpty ? "\(part.path) = \(new)" : pieces.joined(separator: " and ")
     }
     switch change.kind {
     case .replaced(let before, let after): return "\(change.path) changed from \(before) to \(after)"

@@ -87,14 +87,12 @@ extension Trace {
     defer { trial.end() }
 
     var parts = trial.decisiveParts(holds)
+    let commonGoal = parts.isEmpty ? goal : nil
     if parts.isEmpty { parts = goal.map { trial.partsToChange(toward: $0, holds) } ?? trial.stuckParts(holds) }
-    guard parts.count <= Self.maxParts else { return [] }
-    let texts = parts.map { trial.text(of: $0, against: name, holds) }
+    guard let (texts, areTrue) = trial.texts(of: parts, against: name, toward: commonGoal, holds) else { return [] }
 
-    let isLasting = parts.allSatisfy { index in
-      Set(lasso.loop.map { trial.bytes(of: trial.parts[index], in: lasso.states[$0]) }).count == 1
-    }
-    return because(texts, isOver: trial.isOver).map {
+    let isLasting = lasso.loop.allSatisfy { areTrue(lasso.states[$0]) }
+    return because(texts, isOver: false).map {
       $0 + (isLasting ? " forever" : " after step \(position + 1), which repeats forever")
     }
   }

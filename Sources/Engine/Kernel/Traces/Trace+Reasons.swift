@@ -33,15 +33,7 @@ extension Trace {
       let trial = Counterfactuals(system, of: last, among: states)
       defer { trial.end() }
       let parts = trial.decisiveParts { holds($0) }
-      let whole = parts.map { trial.text(of: $0, against: name) { holds($0) } }
-      guard !trial.isOver, parts.count <= Self.maxParts else { return [] }
-
-      var texts: [String] = []
-      for (position, part) in parts.enumerated() {
-        let room = Self.maxParts - texts.count - (parts.count - position - 1)
-        texts += trial.elementTexts(of: part, most: room) { holds($0) } ?? [whole[position]]
-      }
-      return because(trial.isOver ? whole : texts, isOver: false)
+      return because(trial.texts(of: parts, against: name) { holds($0) }?.texts ?? [], isOver: false)
     case .step(let holds): return states.count > 1 ? reasons(against: holds, states, system) : []
     case .sometimes, .possible, .temporal: return []
     // A deadlock has no declared property.
@@ -61,14 +53,17 @@ extension Trace {
     if before == after { return [] }
     let earlier = Counterfactuals(system, of: before, among: states)
     let first = earlier.decisiveParts { holds($0, after) }
+    var earlierPaths: [Int: [String]] = [:]
+    for part in first { earlierPaths[part] = earlier.decisivePaths(of: part) { holds($0, after) } }
     earlier.end()
     let later = Counterfactuals(system, of: after, among: states)
     defer { later.end() }
     let second = later.decisiveParts { holds(before, $0) }
     let parts = Set(first + second).sorted()
     let isOver = earlier.isOver || later.isOver
-    let texts = parts.map {
-      later.text(of: $0, since: before, decisive: later.decisivePaths(of: $0) { holds(before, $0) })
+    let texts = parts.map { part in
+      let paths = later.decisivePaths(of: part) { holds(before, $0) }
+      return later.text(of: part, since: before, decisive: paths.isEmpty ? earlierPaths[part] ?? [] : paths)
     }
     return because(texts, isOver: isOver)
   }

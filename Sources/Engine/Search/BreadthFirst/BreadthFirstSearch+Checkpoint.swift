@@ -78,7 +78,7 @@ extension BreadthFirstSearch where Store == CompactStore {
     beginWriting(depth: depth + 1)
     refreshProbes()
     if supervisor.isOn && !supervisor.didLoad(isWanted: stepCacheSupervisor != nil) {
-      throw FileError(reader.path, reason: "there is not enough memory to load it")
+      throw reader.outOfMemory
     }
   }
 }

@@ -44,6 +44,9 @@ extension BreadthFirstSearch {
     result.isComplete = isExplored && !hasFinalFinding && frontier.isEmpty && !Store.isLossy
     result.stopReason = hasFinalFinding ? nil : stopReason ?? (Store.isLossy ? .lossy : nil)
     result.noteWhetherAnythingWasChecked()
+    if result.stopReason != nil, !isExplored, peers == nil, depth <= DepthLabel.exact {
+      result.facts.lastLevels = zip(statesUpToLevels.dropFirst(), statesUpToLevels).map(-)
+    }
     if result.isComplete { for k in result.properties.indices { result.properties[k].verdict = .holds } }
     liveness?.add(to: &result, system, control)
 

@@ -66,6 +66,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// The `sometimes` properties that have no witness yet.
   private(set) var goals: [PropertyChecks.StateCheck] = []
   var earlier = SearchCounters()
+  /// The number of states up to each level that this run has found. The last one is the current level.
+  private(set) var statesUpToLevels: [Int] = []
   /// Whether every state has been explored. The liveness check runs afterwards, and can still be stopped.
   var isExplored = false
   private var isTakenOver = false
@@ -166,6 +168,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     depth = other.depth
     findings = other.findings
     earlier = other.earlier
+    statesUpToLevels = other.statesUpToLevels
     sums = other.sums
 
     other.isTakenOver = true
@@ -368,6 +371,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     frontier = next
     next = Frontier()
     if !frontier.isEmpty { depth += 1 }
+    if depth <= DepthLabel.exact { statesUpToLevels.append(storedStates) }
     checkInvariants()
     keepFrontier()
     gatherFindings()

@@ -73,7 +73,7 @@ final class CheckpointLoader<Store: SavedStore> {
   ) throws(FileError) -> Frontier {
     for _ in 0..<(try reader.readCount("the number of states in a level")) {
       guard cursor.ensureRoom(arena) else {
-        throw FileError(reader.path, reason: "there is not enough memory to load it")
+        throw reader.outOfMemory
       }
       let entry = try reader.read()
       guard mayBe(entry: entry, ofDepth: depth) else {

@@ -161,6 +161,7 @@ final class Expander<Store: StateStore> {
         var buffer = SuccessorBuffer(
           next: UnsafeMutableRawPointer(block.successors + count &* words), room: block.capacity &- count,
           stride: words &* 8, ordinals: block.ordinals + count)
+        buffer.tagDistance = block.capacity
         let state = block.sources + source &* words
         ce_enter()
         let next = expand(state, &buffer, workerState.pointee.ordinal, Int.max)

@@ -15,6 +15,9 @@ final class StepSampler: WorkerFeature {
   /// those whose reservoir is closed. This saves most lookups.
   private let fixedOrdinals: UnsafeMutablePointer<UInt64>
   private let closedOrdinals: UnsafeMutablePointer<UInt64>
+  /// The actions and tags of instances whose reservoirs are closed. A later one replaces an earlier one in its slot.
+  private let closedTags: UnsafeMutablePointer<UInt64> = .filled(with: 0, count: StepSampler.tagSlots)
+  private static var tagSlots: Int { 1 << 12 }
   private let scan: SuccessorScan
 
   init(_ workspace: WorkerBlock) {
@@ -30,7 +33,7 @@ final class StepSampler: WorkerFeature {
 
   func deallocate() {
     scan.deallocate()
-    for memory in [hashes, fixedOrdinals, closedOrdinals] { memory.deallocate() }
+    for memory in [hashes, fixedOrdinals, closedOrdinals, closedTags] { memory.deallocate() }
   }
 
   private func state(ofSource source: Int) -> UnsafeMutablePointer<UInt64> {
@@ -53,9 +56,13 @@ final class StepSampler: WorkerFeature {
     ce_guard(
       { Unmanaged<StepSampler>.fromOpaque($0!)._withUnsafeGuaranteedRef { $0.offerRuns() } },
       Unmanaged.passUnretained(self).toOpaque(), &fault, false)
+    // The next steps may be those of an action that writes no tags.
+    block.tags.update(repeating: 0, count: workerState.pointee.count)
   }
 
   private func offerRuns() {
+    let tags = block.tags
+    let closedTags = closedTags
     let thresholds = sample.thresholds
     let tellsInstancesApart = sample.tellsInstancesApart
     let closedOrdinals = closedOrdinals
@@ -82,13 +89,19 @@ final class StepSampler: WorkerFeature {
 
       while first < run.end {
         let ordinal = Int(ordinals[first])
+        let tag = UInt64(tags[first])
         first &+= 1
         let bit: UInt64 = 1 << UInt64(truncatingIfNeeded: ordinal)
         guard closedOrdinals[run.action] & bit == 0 else { continue }
 
+        let tagged = tag | UInt64(truncatingIfNeeded: run.action) &<< 32
+        let slot = closedTags + ((Int(tag) &+ run.action) & (Self.tagSlots &- 1))
+        guard tag == 0 || slot.pointee != tagged else { continue }
+
         let reservoir = sample.reservoir(ofAction: run.action, ordinal: ordinal, in: state)
         let threshold = ce_load(thresholds + reservoir)
         if threshold == 0 {
+          slot.pointee = tagged
           closedOrdinals[run.action] |= bit & fixedOrdinals[run.action]
         } else if hash(ofSource: run.source, state) < threshold {
           offer(run, ordinal: ordinal, to: reservoir)

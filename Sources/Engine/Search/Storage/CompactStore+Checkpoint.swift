@@ -29,7 +29,7 @@ extension CompactStore: SavedStore {
       }
 
     let count = try reader.readCount("the number of states in memory")
-    do throws(OutOfMemory) { try reserve(count) } catch { throw noMemory(reader) }
+    do throws(OutOfMemory) { try reserve(count) } catch { throw reader.outOfMemory }
     for _ in 0..<count {
       let entry = try reader.read()
       let label = entry >> 56
@@ -54,13 +54,13 @@ extension CompactStore: SavedStore {
     else {
       throw reader.damaged("the split points \(splitPoints) are not valid")
     }
-    do throws(OutOfMemory) { try adopt(splitPoints: splitPoints) } catch { throw noMemory(reader) }
+    do throws(OutOfMemory) { try adopt(splitPoints: splitPoints) } catch { throw reader.outOfMemory }
 
     let nodeCount = try reader.readCount("the number of nodes", words: 2)
     guard nodes != nil || nodeCount == 0 else { throw reader.damaged("the number of nodes is \(nodeCount)") }
     guard let nodes else { return { $0 >> UInt64(bits) == 0 } }
 
-    do throws(OutOfMemory) { try nodes.reserve(nodeCount) } catch { throw noMemory(reader) }
+    do throws(OutOfMemory) { try nodes.reserve(nodeCount) } catch { throw reader.outOfMemory }
     var seen = BitSet()
     for _ in 0..<nodeCount {
       let id = try reader.readNumber("the ID of a tree node", atMost: (1 << NodeTable.idBits) - 2)
@@ -74,10 +74,6 @@ extension CompactStore: SavedStore {
       shape: shared.pointee.shape, nodes: nodes.probe(worker: 0), numbers: seen, memo: memory.allocate(memoWidth),
       packed: memory.allocate(width)
     ).isState
-  }
-
-  private func noMemory(_ reader: CheckpointReader) -> FileError {
-    FileError(reader.path, reason: "there is not enough memory to load it")
   }
 }
 

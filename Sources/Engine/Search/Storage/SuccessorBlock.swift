@@ -23,7 +23,9 @@ struct SuccessorBlock {
   let isSettled: UnsafeMutablePointer<Bool>
   let reachesNextLevel: UnsafeMutablePointer<Bool>
   let successors: UnsafeMutablePointer<UInt64>
+  /// The ordinals are followed by as many tags; see `SuccessorBuffer`.
   let ordinals: UnsafeMutablePointer<UInt32>
+  var tags: UnsafeMutablePointer<UInt32> { ordinals + capacity }
   let packed: UnsafeMutablePointer<UInt64>
   /// Whether the state constraint excludes each successor, if the constraint is evaluated before the lookup.
   let isExcluded: UnsafeMutablePointer<Bool>
@@ -67,7 +69,7 @@ struct SuccessorBlock {
 
     // Zero the buffer, because the specification may never write the trailing bytes of a state's last word.
     successors = memory.zeros(capacity * stateWords)
-    ordinals = memory.allocate(capacity)
+    ordinals = memory.zeros(2 * capacity)
     packed = memory.allocate(capacity * width)
     isExcluded = memory.allocate(capacity)
     isRemote = memory.allocate(capacity)

@@ -32,6 +32,8 @@ package final class DraftSample {
 
   let system: TransitionSystem
   let root: StatePart
+  /// The text of the specification, if it is known.
+  package var source: String = ""
   /// All states up to some distance from the initial ones.
   private(set) var shallowStates: [[UInt64]] = []
   /// Whether those are all the states there are.

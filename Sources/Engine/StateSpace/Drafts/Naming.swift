@@ -137,19 +137,34 @@ extension DraftSample {
   private func filling(_ empty: Naming, among parts: [StatePart]) -> Naming {
     var naming = empty
     let all = Set(naming.values)
+    for part in parts where part.form == .array && naming.values[0] == .integer(0) {
+      if usage(of: part).lengths == all.count...all.count { naming.arrays.insert(part.site) }
+    }
+
     let keys = keys
+    let indices = Set(parts.filter { naming.arrays.contains($0.site) }.flatMap { fields(indexing: $0.label) })
     for part in parts where part.form == .integer && usage(of: part).values.isSubset(of: all) {
       let counts = naming.values.map { usage(of: part).counts[$0] ?? 0 }
       // The levels of a search are symmetric, so interchangeable nodes occur equally often in them.
       let isBalanced = counts[0] > 0 && Set(counts).count == 1
       let isDeepKey = counts.allSatisfy { $0 == 0 } && usage(of: part).values == all && keys.contains { $0 === part }
       let isCalledSo = Self.addressWords.contains(part.label) || part.label.lowercased().hasSuffix(naming.singular)
-      if isBalanced || isDeepKey || isCalledSo { naming.sites.insert(part.site) }
-    }
-    for part in parts where part.form == .array && naming.values[0] == .integer(0) {
-      if usage(of: part).lengths == all.count...all.count { naming.arrays.insert(part.site) }
+      if isBalanced || isDeepKey || isCalledSo || indices.contains(part.label) { naming.sites.insert(part.site) }
     }
     return naming
+  }
+
+  /// The fields that the source uses as an index into an array, directly or through a local constant: `leader` in
+  /// `s.nodes[n.leader!]`, or in `let l = n.leader` and `s.nodes[l]`.
+  private func fields(indexing array: String) -> [String] {
+    guard !array.isEmpty else { return [] }
+    let index = /((?:[^\[\]\n]|\[[^\[\]\n]*\])*?)(\w+)!?\]/
+    return source.split(separator: array + "[").dropFirst().compactMap { $0.prefixMatch(of: index) }.flatMap { match in
+      if match.1.hasSuffix(".") { return [String(match.2)] }
+      guard match.1.isEmpty else { return [] }
+      let values = source.split(separator: "let \(match.2) = ").dropFirst()
+      return values.compactMap { $0.prefixMatch(of: /[\w$.\[\]]*\.(\w+)!?(?:\n|[,;]| else| \{)/).map { String($0.1) } }
+    }
   }
 
   // MARK: Symmetry

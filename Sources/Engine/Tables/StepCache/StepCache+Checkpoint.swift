@@ -82,7 +82,7 @@ extension StepCache {
 
   private func require(_ isValid: Bool, _ name: @autoclosure () -> String, _ reader: CheckpointReader) throws(FileError)
   {
-    if isExhausted { throw FileError(reader.path, reason: "there is not enough memory to load it") }
+    if isExhausted { throw reader.outOfMemory }
     if !isValid { throw reader.damaged("\(name()) is not valid") }
   }
 }

@@ -128,6 +128,7 @@ struct Program {
       description.isScenario = model.script != nil
       description.isOnlyProved = model.isOnlyProved
       description.isSmall = model.isSmall
+      description.faults = model.faultBudget == .unlimited ? nil : model.faultBudget.description
       description.typeName = String(describing: model.type)
       description.isResizable = entry.owns(model)
       channel.send(.model(description))

@@ -18,7 +18,8 @@ extension CheckTask {
   }
 
   /// A search with symmetry cannot use network sets, which gain far more.
-  func addAdviceOnSymmetry(to result: inout CheckResult, _ system: TransitionSystem, within time: Duration) {
+  func addAdviceOnSymmetry(to result: inout CheckResult, _ checker: Checker, within time: Duration) {
+    let system = checker.system
     guard system.interchangeable.isEmpty, result.facts.size != nil, result.distinctStates >= 1_000,
       result.facts.networkSets.map({ $0.obstacle != nil }) ?? true
     else { return }
@@ -28,8 +29,8 @@ extension CheckTask {
     }
     result.facts.size?.advice += lines
     if !lines.isEmpty, !system.layout.networks.isEmpty, result.facts.networkSets == nil {
-      result.facts.size?.advice.append(
-        "network sets may be faster still, but need a search without --symmetry, --max-states and --network-sets never")
+      let obstacle = checker.plan.reason(against: .networkSets).map { "; this search had none, because \($0)" } ?? ""
+      result.facts.size?.advice.append("network sets may be faster still, but symmetry turns them off\(obstacle)")
     }
   }
 
@@ -59,8 +60,8 @@ extension CheckTask {
     }
   }
 
-  /// Suggests options that would reduce the number of states. The `distcheck` command adds the suggestion of a smaller
-  /// size parameter, since that needs another build.
+  /// Suggests options that would reduce the number of states. The `distcheck` command adds the suggestion of an open
+  /// sweep.
   func suggestions(for checker: Checker) -> [Suggestion] {
     checker.suggestions { try? target.duringSearch.system() } + [tighterBound(in: checker.system)].compactMap(\.self)
   }

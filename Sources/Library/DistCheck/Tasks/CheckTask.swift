@@ -85,7 +85,9 @@ struct CheckTask: ModelTask {
       throw .specification(.internalError, message, model: model)
     }
     if plan.isOn(.anyMessages) { result.remarks += remarksOnAnyMessages(plan).map { (model.location, $0) } }
-    if !plan.isOn(.anyMessages) || request.analyzesSize { analyzeSize(of: &result, checker) }
+    if !plan.isOn(.anyMessages) && request.advisesAfterStop || request.analyzesSize {
+      analyzeSize(of: &result, checker)
+    }
     if result.holds && !plan.isOn(.anyMessages) && !result.facts.hasServedRequestsEarly {
       let budget = request.fewestFaults == nil ? model.faultBudget : target.budget ?? .unlimited
       let unused = UnusedBudget(budget: budget, system: system, result: result, isResumed: request.resumeFolder != nil)
@@ -125,7 +127,17 @@ struct CheckTask: ModelTask {
     guard let refusal = SearchPlan(requestedFeatures).refusal else { return }
 
     if refusal.cause == .pooledValues { try system.requireBoundedTypes(for: refusal.feature.option ?? "") }
-    throw .usage(refusal.message())
+    throw .usage(refusal.message(naming: modifier))
+  }
+
+  /// The modifier with which the model asks for a feature, unless the command line does.
+  private func modifier(for feature: SearchFeature) -> String? {
+    switch feature {
+    case .symmetry where !request.usesSymmetry: "the model's .symmetric()"
+    case .anyMessages where model.hasAnyMessages: "the model's .anyMessages()"
+    case .faultBudget where target.subject.faults == nil: "the model's .faults(…)"
+    default: nil
+    }
   }
 
   private func reduced(_ system: TransitionSystem) throws(Event.Failure) -> (TransitionSystem, notes: [String]) {
@@ -224,7 +236,7 @@ struct CheckTask: ModelTask {
     }
     guard result.facts.size != nil else { return }
     if isWaitedFor { SideBudget.current.allow(.milliseconds(400)) }
-    addAdviceOnSymmetry(to: &result, checker.system, within: .milliseconds(isWaitedFor ? 300 : 2_000))
+    addAdviceOnSymmetry(to: &result, checker, within: .milliseconds(isWaitedFor ? 300 : 2_000))
     result.facts.size?.suggestions = suggestions(for: checker)
     if let trial { addAdvice(on: trial, to: &result) }
   }

@@ -1,6 +1,7 @@
 import DistCheckKernel
 import DistCheckMessages
 import DistCheckStateSpace
+import DistCheckSystem
 
 extension ProveTask {
   /// Refuses a draft with Swift's collections or an unbounded network, and lists all that has to change.
@@ -11,6 +12,7 @@ extension ProveTask {
     guard !system.hasChance, let reason = system.demandForBoundedTypes ?? capacityReason else { return }
 
     let sample = SideBudget().run(.size, atMost: .seconds(5)) { DraftSample(system, until: $0) }
+    sample.source = String(decoding: WholeFile.read(specification) ?? [], as: UTF8.self)
     let conversion = Conversion(
       sample,
       for: .init(

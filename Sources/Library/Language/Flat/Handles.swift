@@ -26,6 +26,11 @@ extension NetworkMessage {
   static var holdsHandles: Bool {
     _isFlat && _isPOD(Self.self) && MemoryLayout<Self>.alignment == 8 && Handles.occur(in: Self.self)
   }
+
+  @inlinable @inline(__always)
+  static func loaded(from image: UnsafeRawPointer) -> Self {
+    holdsHandles ? Images.loadPooled(image) : loadImage(image)
+  }
 }
 
 // The operations of a network that depend on the bytes of its messages.

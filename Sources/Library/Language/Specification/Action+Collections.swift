@@ -71,6 +71,37 @@ extension Action {
       })
   }
 
+  /// An action with four parameters that range over constant collections.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public init<A: Sequence, B: Sequence, C: Sequence, D: Sequence>(
+    _ name: String, for a: A, _ b: B, _ c: C, _ d: D, fairness: Fairness = .none, fault: FaultKind? = nil,
+    file: String = #fileID, line: Int = #line,
+    when isEnabled: @escaping (borrowing State, A.Element, B.Element, C.Element, D.Element) -> Bool = { _, _, _, _, _ in
+      true
+    },
+    then effect: @escaping (inout State, A.Element, B.Element, C.Element, D.Element) -> Void
+  ) {
+    let a = ConstantChoices(a)
+    let b = ConstantChoices(b)
+    let c = ConstantChoices(c)
+    let d = ConstantChoices(d)
+    let pairs = instances(a.count, b.count)
+    let triples = instances(pairs, c.count)
+    let count = instances(triples, d.count)
+
+    table = ActionTable(
+      name, file, line, fairness, fault,
+      choosing: [
+        a.parameter(period: 1), b.parameter(period: a.count), c.parameter(period: pairs), d.parameter(period: triples),
+      ], instanceCount: { _ in count },
+      expand: { source, buffer, first, limit in
+        InstanceLoop<State>.explore(
+          source, buffer, first, limit, count: count,
+          isEnabled: { s, k in isEnabled(s.pointee, a[k], b[k / a.count], c[k / pairs], d[k / triples]) },
+          effect: { s, _, k in effect(&s.pointee, a[k], b[k / a.count], c[k / pairs], d[k / triples]) })
+      })
+  }
+
   /// An action with a parameter that ranges over a finite type, and one that ranges over a constant collection.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Sequence>(

@@ -24,6 +24,8 @@ extension InstanceLoop {
     let list = choiceLister(for: Elements.self)
     let isCollection = Elements.self is any Collection.Type && !(Elements.self is any Choosable.Type)
     let isFlat = FlatOrders.isFlat(Elements.self)
+    // The bytes of a reference or a handle may stand for another value later.
+    let hasPlainChoices = _isPOD(Elements.Element.self) && !Handles.occur(in: Elements.Element.self)
     let lookup = ElementLookup()
     func collection(_ source: UnsafeRawPointer, _ owner: Int) -> Elements? {
       observed.among { elements(source.assumingMemoryBound(to: State.self), owner) }
@@ -45,7 +47,9 @@ extension InstanceLoop {
       expand: { source, buffer, first, limit in
         if isCollection && first == 0 && limit == .max && buffer.pointee.room > 0 {
           return withUnsafeTemporaryAllocation(byteCount: 1_024, alignment: 16) { memory in
-            exploreAll(source, buffer, owners: owners, isFlat: isFlat, observed, memory, elements, isEnabled, effect)
+            exploreAll(
+              source, buffer, owners: owners, isFlat: isFlat, hasPlainChoices: hasPlainChoices, observed, memory,
+              elements, isEnabled, effect)
           }
         }
         // One instance needs only its owner's collection. A few others are listed too, so that the first instance
@@ -69,7 +73,7 @@ extension InstanceLoop {
   @inlinable @inline(__always)
   static func exploreAll<Elements: Sequence>(
     _ source: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, owners: Int, isFlat: Bool,
-    _ observed: ObservedChoices, _ memory: UnsafeMutableRawBufferPointer,
+    hasPlainChoices: Bool, _ observed: ObservedChoices, _ memory: UnsafeMutableRawBufferPointer,
     _ elements: (UnsafePointer<State>, _ owner: Int) -> Elements,
     _ isEnabled: (UnsafePointer<State>, _ owner: Int, Elements.Element) -> Bool,
     _ effect: (UnsafeMutablePointer<State>, UnsafePointer<State>, _ owner: Int, Elements.Element) -> Void
@@ -110,8 +114,9 @@ extension InstanceLoop {
     }
 
     guard enabled.count > 0 else { return -1 }
+    let isTagged = hasPlainChoices && buffer.pointee.tagDistance != 0
     return inAscendingOrder(ordinals.base, count: ordinals.count) { [choices = enabled.base] ordinal, index in
-      explore(
+      let next = explore(
         source, buffer, ordinal, ordinal &+ 1, count: .max, isEnabled: { _, _ in true },
         effect: { s, old, _ in
           let outer = FlatOrders.beginPart(if: isFlat)
@@ -120,6 +125,11 @@ extension InstanceLoop {
             excuseEffect(from: old, to: s, choice: choices[index]) { effect($0, old, ordinal % owners, choices[index]) }
           }
         })
+      if isTagged && next < 0 {
+        let bytes = UnsafeRawBufferPointer(start: choices + index, count: MemoryLayout<Elements.Element>.size)
+        buffer.pointee.tagLatest(owner: ordinal % owners, choice: bytes)
+      }
+      return next
     }
   }
 }

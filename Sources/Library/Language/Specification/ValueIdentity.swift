@@ -26,7 +26,7 @@ struct ValueIdentity<T> {
 
   /// The value that some bytes identify.
   func read(_ bytes: UnsafeRawPointer) -> T {
-    guard let finite = T.self as? any Finite.Type else { return loadImage(bytes) }
+    guard writer.ordinal != nil, let finite = T.self as? any Finite.Type else { return loadImage(bytes) }
     return finite.value(Int(truncatingIfNeeded: bytes.loadUnaligned(as: UInt64.self)), as: T.self)
   }
 }

@@ -21,7 +21,7 @@ extension Network {
   static func links(transportAt distance: Int) -> Layout.Links {
     Layout.Links(
       keepsOrder: { ($0 + distance).load(as: Transport.self).isFIFO },
-      link: { (Message.holdsHandles ? Images.loadPooled($0) as Message : loadImage($0)).link },
+      link: { Message.loaded(from: $0).link },
       addressOrder: { Addresses<Message>.order?.pointee }, declaresLink: { declaresLink }, messageType: Message.self)
   }
 

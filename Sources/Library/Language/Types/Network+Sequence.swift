@@ -32,7 +32,7 @@ extension Network: Sequence {
     var copy = network.pointee
     copy.markedTransport = MarkedTransport(transport.unmarked)
     while let image = UnsafeRawPointer(bitPattern: ce_filter_network(CE_FILTER_NEXT_LISTED, transport.raw, 0)) {
-      copy.send(Message.holdsHandles ? Images.loadPooled(image) : loadImage(image))
+      copy.send(Message.loaded(from: image))
     }
     return copy
   }

@@ -34,7 +34,7 @@ extension Network {
   static func update(otherMessagesOf network: UnsafePointer<Self>, by change: (inout Message) -> Void) -> Int {
     let transport = network.pointee.markedTransport.raw
     while let image = UnsafeRawPointer(bitPattern: ce_filter_network(CE_FILTER_NEXT, transport, 0)) {
-      var message: Message = Message.holdsHandles ? Images.loadPooled(image) : loadImage(image)
+      var message = Message.loaded(from: image)
       change(&message)
       _ = withImage(of: cleared(message)) { ce_filter_network(CE_FILTER_UPDATED, transport, Int(bitPattern: $0)) }
     }

@@ -19,6 +19,7 @@ package final class JSONRecorder: Recorder {
     case .mutated(let report): write(report.json)
     case .replayed(let replay): write(replay.json)
     case .notChecked(let model): write(model.json)
+    case .endedOpenSweep(let report): write(report.json)
     case .beganSweep, .endedSweep, .revised, .ended: break
     }
   }

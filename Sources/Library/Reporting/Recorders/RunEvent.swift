@@ -5,6 +5,8 @@ package indirect enum RunEvent {
   /// A sweep begins: until `endedSweep`, one model is checked with each combination of constants.
   case beganSweep(of: String, in: String, over: [String])
   case endedSweep
+  /// Takes the place of `endedSweep` in a sweep with open ends. The combination that has ended it, if any, comes next.
+  case endedOpenSweep(OpenSweepReport)
   case checked(Report, Context)
   case simulated(SimulationReport, Context)
   /// A log was validated. `replayCommand` shows the longest behaviour that matches the log, or the one that violates a

@@ -54,6 +54,12 @@ package final class TextRecorder: Recorder {
         model: model, file: file, rows: [names + ["verdict", "distinct", "generated", "depth", "time", "memory"]])
 
     case .endedSweep: showSweep()
+    case .endedOpenSweep(let report):
+      if options.showsPlan { showSweep() } else { sweep = nil }
+      head(report.specification)
+      say([report.headline(style)], indent: 2)
+      say(report.lines(style), indent: 4)
+
     case .checked(let report, let context):
       if sweep == nil { show(report, context) } else { addRow(report, context) }
 
@@ -148,7 +154,7 @@ package final class TextRecorder: Recorder {
     }
     for quantity in report.quantities { showSchedules(of: quantity, context) }
 
-    say(report.facts.size?.text(style) ?? [], indent: 4)
+    say([report.forecast?.text].compactMap(\.self) + (report.facts.size?.text(style) ?? []), indent: 4)
     if let suggestions = report.facts.size?.suggestions, !suggestions.isEmpty {
       write("    commands that may help:")
       write(suggestions.flatMap(\.lines), indent: 6)

@@ -26,6 +26,7 @@ extension CheckCommand {
     }
 
     for index in files.indices {
+      CompilerWait.restart()
       let reporter = FileReporter(files[index].entry, in: ledger, recorders: recorders)
       if Interrupts.count > 0, case .success = files[index].file {
         reporter.noteInterruption()
@@ -55,7 +56,8 @@ extension CheckCommand {
   }
 
   private func requireOne(of files: [SpecificationFile], in path: String) throws(CommandError) {
-    guard files.count > 1, let option = settings[.checkpoint, .model, .constants, .replay, .distributed]
+    let sweep: String? = (try? openEnds()).map { _ in "an open range" }
+    guard files.count > 1, let option = settings[.checkpoint, .model, .constants, .replay, .distributed] ?? sweep
     else { return }
     throw CommandError(.usage, "\(option): \(path) contains \(files.count) specifications; name one of them")
   }

@@ -7,6 +7,7 @@ import DistCheckReporting
 extension CheckCommand {
   func run() async throws {
     let start = ContinuousClock.now
+    limitCompilation()
     var command = self
     if replay == nil, let path = paths.first {
       command.models.names = try await self.start.models(models.names, of: path, constants, compilation)
@@ -26,7 +27,7 @@ extension CheckCommand {
     let collector = RunRecorder(ledger: ledger)
     let shards =
       json.isSet ? shard.value.map { ShardRecorder($0, shardedJob, ledger: ledger) { Terminal.print($0) } } : nil
-    let wantsDetails = settings.with(.detailed).contains(where: \.isGiven)
+    let wantsDetails = settings.with(.detailed).contains(where: \.isGiven) || (try? openEnds()) != nil
     let summarized = wantsDetails ? nil : files.map(\.entry.name)
     let printers =
       shards.map { [$0] }

@@ -39,7 +39,10 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   static let maxStatesHelp = "Stop after this many distinct states."
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "The time limit for each model, such as 90s, 5m or 2h."
+  static let timeoutHelp = """
+    The time limit for each model, including its compilation, such as 90s, 5m or 2h. With an open range, the limit is \
+    for the whole sweep, and its default is 5m.
+    """
 
   @OptionGroup var threads: ThreadsOption
 
@@ -170,7 +173,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       """)
   var explain = false
 
-  @OptionGroup var environment: EnvironmentOptions
+  @OptionGroup var environment: SweptEnvironmentOptions
 
   @OptionGroup var start: StartOption
 
@@ -352,6 +355,15 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if checkpointEvery != nil && checkpoint == nil { throw ValidationError("--checkpoint-every needs --checkpoint") }
     if continues && checkpoint == nil { throw ValidationError("--continue needs --checkpoint") }
 
+    // A range that cannot be read is reported when the check begins.
+    if (try? openEnds()) != nil {
+      if let other = settings[.shard, .checkpoint, .distributed, .replay, .list, .whyNot, .explainGuards, .fewestFaults]
+      {
+        throw ValidationError("\(other) and an open range cannot be used together")
+      }
+      if paths.count > 1 || models.names.count > 1 { throw ValidationError("an open range needs a single model") }
+    }
+
     guard paths.count > 1 else { return }
     if let option = settings[.from, .checkpoint, .distributed] {
       throw ValidationError("\(option) needs a single specification")
@@ -359,6 +371,12 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if settings[.model, .constants, .replay, .with] != nil {
       throw ValidationError("--model, -D, --replay and --with need a single specification")
     }
+  }
+
+  /// Nil unless the command line has a range without an end.
+  func openEnds() throws(CommandError) -> OpenEnds? {
+    guard (constants.settings + [environment.faults ?? ""]).contains(where: { $0.contains("...") }) else { return nil }
+    return try OpenEnds(ConstantSetting.all(constants.settings, allowsOpenEnds: true), faults: environment.faults)
   }
 
   /// The search options for the engine. The command line that a checkpoint stores is added separately.
@@ -394,7 +412,6 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     var request = Request.Check()
     request.options = searchOptions
     request.extent = SearchExtent(maxDepth: maxDepth, maxStates: maxStates.count)
-    request.timeoutMilliseconds = timeout.limit?.milliseconds
     request.memory = memory.size?.bytes
     request.resumeFolder = resumeFrom
     request.usesSymmetry = symmetry

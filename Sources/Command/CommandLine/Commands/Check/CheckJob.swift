@@ -4,7 +4,8 @@ import DistCheckMessages
 import DistCheckQuantities
 import DistCheckReporting
 
-/// What `distcheck check` has been asked to do with each file. It is derived once from the options, and never changes.
+/// What `distcheck check` has been asked to do with each file. It is derived once from the options. Only an open sweep
+/// changes it, in a copy for each combination.
 struct CheckJob: Sendable {
   enum Goal: Equatable {
     case search
@@ -31,7 +32,8 @@ struct CheckJob: Sendable {
   let modelNames: [String]
   let includesNightly: Bool
   /// The values of `-D`, not yet parsed.
-  let constants: [String]
+  var constants: [String]
+  let openEnds: OpenEnds?
   let companions: [String]
   let faults: String?
   let start: String?
@@ -51,8 +53,11 @@ struct CheckJob: Sendable {
   // MARK: The searches
 
   /// The part of the engine's request that is the same for all models.
-  let search: Request.Check
-  let deadline: SpecificationProcess.Deadline?
+  var search: Request.Check
+  /// The time for each model, which includes waiting for the compiler.
+  let timeLimit: TimeLimit?
+  /// In an open sweep, the time that the search may take instead, and when the sweep ends.
+  var turn: (time: Duration, end: ContinuousClock.Instant)?
   let solver: QuantitySolver
   let demandsTables: Bool
   let firstReduction: Attempt.Reduction
@@ -77,6 +82,7 @@ struct CheckJob: Sendable {
     modelNames = command.models.names
     includesNightly = command.nightly
     constants = command.constants.settings
+    openEnds = try command.openEnds()
     companions = command.compilation.companions
     faults = command.environment.faults
     start = command.start.name
@@ -84,7 +90,7 @@ struct CheckJob: Sendable {
     shownValues = command.show.names
 
     search = command.request
-    deadline = command.timeout.limit?.deadline
+    timeLimit = command.timeout.limit
     writesJSON = command.json.isSet
     solver = command.quantities.solver(isChosen: !modelNames.isEmpty || !constants.isEmpty || writesJSON)
     demandsTables = command.tables == .always || command.tableRows != nil
@@ -109,7 +115,15 @@ struct CheckJob: Sendable {
 
   var checkpoint: String? { search.options.checkpoint?.folder }
 
-  var choosesModels: Bool { !modelNames.isEmpty || !constants.isEmpty }
+  var deadline: SpecificationProcess.Deadline? { turn.map { .init(limit: $0.time) } ?? timeLimit?.deadline }
+
+  /// The time for a search that begins now.
+  var millisecondsLeft: Int? {
+    turn.map { max(1, Int(min($0.time, $0.end - .now) / .milliseconds(1))) } ?? timeLimit?.millisecondsLeft
+  }
+
+  private var changesModel: Bool { !constants.isEmpty || openEnds != nil }
+  var choosesModels: Bool { !modelNames.isEmpty || changesModel }
 
   /// Whether a search may start again, which it must not if it has written files or has other ranks.
   var mayRepeatSearches: Bool { checkpoint == nil && !isDistributed }
@@ -125,13 +139,13 @@ struct CheckJob: Sendable {
   func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
     // A replay token can belong to any model, even with -D.
     if replayToken != nil && modelNames.isEmpty { return all }
-    if choosesModels { return try runner.choose(from: all, named: modelNames, setsConstants: !constants.isEmpty) }
+    if choosesModels { return try runner.choose(from: all, named: modelNames, setsConstants: changesModel) }
     return all.filter { includesNightly ? $0.isOnlyProved != true : !$0.isNightly }
   }
 
   func reasonForSkipping(_ model: ModelRunner.Model) -> Ledger.Reason {
     if !modelNames.isEmpty { return .notNamed }
-    if !constants.isEmpty { return .firstModelOnly }
+    if changesModel { return .firstModelOnly }
     return model.isOnlyProved == true ? .onlyProved : .nightly
   }
 }

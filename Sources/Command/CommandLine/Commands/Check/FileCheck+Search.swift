@@ -29,7 +29,9 @@ extension FileCheck {
     var compared: (program: URL, entry: Comparisons.Entry?)?
 
     let (report, last) = try await plan.run("\(file.path): \(model.name)") { attempt -> Attempt.Outcome<Report> in
-      if attempt.build == .trial, let early = prepared.early { return await early.nextOutcome(about: model) }
+      if attempt.build == .trial, let early = prepared.early {
+        return await CompilerWait.counting { await early.nextOutcome(about: model) }
+      }
 
       let compiled = try await runner.runner(for: attempt).configure(model, values + attempt.constants)
       let process: ModelSearch.Process = rankProcess.map { .rank($0) } ?? .foreground
@@ -125,7 +127,7 @@ extension FileCheck {
       report.facts.size?.suggestions = commands.completing(reductions)
     }
 
-    var context = RunEvent.Context(values: search.values, isChosen: isChosen)
+    var context = RunEvent.Context(values: search.values + search.faults, isChosen: isChosen)
     context.traits = search.model.traits
     // Copy this fact into the traits, because a shard's output includes the traits but not `mayStopEverywhere`.
     if report.facts.mayStopEverywhere { context.traits?.mayStop = true }

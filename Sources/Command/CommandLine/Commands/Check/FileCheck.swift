@@ -6,8 +6,8 @@ import DistCheckRuntime
 import Foundation
 
 struct FileCheck {
-  let prepared: PreparedFile
-  let job: CheckJob
+  var prepared: PreparedFile
+  var job: CheckJob
   let comparisons: Comparisons
   let reporter: FileReporter
   /// In a distributed search, the single process that runs all searches, instead of one process for each model.
@@ -17,6 +17,8 @@ struct FileCheck {
   var file: SpecificationFile { runner.file }
 
   func run() async throws {
+    if let ends = job.openEnds { return try await OpenSweep(ends, self).run() }
+
     let early = try await earlyModels()
     let all = if let early { early } else { try await runner.models(limit: job.deadline?.limit) }
     if job.goal == .list { return try await list(all) }

@@ -26,6 +26,7 @@ struct ModelSearch: Sendable {
 
   func request() async throws -> Request.Check {
     var request = job.search
+    request.timeoutMilliseconds = job.millisecondsLeft
     request.options.lacksLLVMTools = compiled.runner.lacksLLVMTools
     if job.checkpoint != nil {
       request.options.checkpoint?.notes = SavedSearch.notes(compiled.runner.file, compiled.model, job)
@@ -51,7 +52,9 @@ struct ModelSearch: Sendable {
 
     report.facts.rewriting = report.facts.rewriting ?? compiled.runner.unusedRewriting
     let reason = Attempt.Reason(report.fault)
-    if let fault = report.fault { report.fault = await compiled.explain(fault) }
+    if let fault = report.fault {
+      report.fault = await compiled.explain(fault).withDeclaration(in: compiled.runner.file)
+    }
     func locate(_ frames: [UInt64]) async -> Report.Fault {
       await compiled.runner.locate(Report.Fault(message: "", line: nil, frames: frames), in: compiled.program)
     }
@@ -170,5 +173,20 @@ struct ModelSearch: Sendable {
       ]
       return parts.compactMap { $0 }.joined(separator: ", ") + Self.balance(progress.statesOfRanks)
     }
+  }
+}
+
+extension Report.Fault {
+  /// If a placeholder makes the initial states asymmetric, the error points to its field, and shows how to declare it.
+  fileprivate func withDeclaration(in file: SpecificationFile) -> Self {
+    guard place == "initial states", let field = message.firstMatch(of: /the field (?:\S+\.)?(\w+) starts as/)?.1,
+      let declaration = SourceHints.optionalDeclaration(of: String(field), in: file)
+    else { return self }
+
+    var fault = self
+    fault.message.replace("start with nil", with: "write \(declaration.text)")
+    fault.line = declaration.line
+    fault.file = declaration.path == file.path ? nil : declaration.path
+    return fault
   }
 }

@@ -3,7 +3,7 @@ import DistCheckSystem
 
 /// A specification file whose builds are in progress, along with the searches that need no optimised build.
 struct PreparedFile {
-  let runner: ModelRunner
+  var runner: ModelRunner
   let settings: [ConstantSetting]
   let share: FileShare
   let isAlone: Bool
@@ -17,7 +17,7 @@ struct PreparedFile {
   init(_ file: SpecificationFile, _ share: FileShare, _ job: CheckJob, isAlone: Bool, isAhead: Bool)
     throws(CommandError)
   {
-    let settings = try ConstantSetting.all(job.constants)
+    let settings = try ConstantSetting.all(job.constants, allowsOpenEnds: true)
     let (runner, triesUnoptimized) = try Self.runner(for: file, job)
     let manner: Builds.Manner = isAhead ? .background : .quiet
     self.runner = runner
@@ -25,6 +25,12 @@ struct PreparedFile {
     self.share = share
     self.isAlone = isAlone
 
+    // An open sweep compiles each size when it gets there.
+    guard job.openEnds == nil else {
+      early = nil
+      work = Task {}
+      return
+    }
     guard triesUnoptimized else {
       early = nil
       let willCompare =

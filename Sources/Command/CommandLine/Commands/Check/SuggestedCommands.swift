@@ -11,18 +11,16 @@ struct SuggestedCommands: Sendable {
     ProcessInfo.processInfo.environment["DISTCHECK_ADVICE_AFTER"].flatMap { Int($0) } ?? 30
   }
 
-  private let model: ModelRunner.Model
   private let values: ConstantValues
   /// The command-line arguments that select the file and the model. They are valid for both `check` and `simulate`.
   private let subject: [String]
   /// The options that say how to search.
   private let method: [String]
-  private let hasLaterStart: Bool
+  /// The command that finds the largest smaller model that can be checked.
+  private let sweep: String?
 
   init(_ job: CheckJob, path: String, model: ModelRunner.Model, values: ConstantValues) {
-    self.model = model
     self.values = values
-    hasLaterStart = job.start != nil
 
     let common: [OptionName] = [.faults, .from, .safety]
     let named = [Setting(.with, job.companions), Setting(.model, model.name)]
@@ -31,32 +29,33 @@ struct SuggestedCommands: Sendable {
     let omitted: [OptionName] = common + [.model, .constants, .nightly, .maxStates, .maxDepth]
     let kept = job.settings.filter { $0.traits.contains(.shared) || $0.option == .memory }
     method = kept.filter { !omitted.contains($0.option) }.flatMap(Self.words)
+
+    // With `--from`, the steps that lead to the starting state may not exist in a smaller model.
+    let isUnchanged = values.isEmpty && job.faults == nil
+    let ranges =
+      job.start != nil ? nil : (isUnchanged ? model.sweepFromSmaller : nil) ?? model.sweepFromLowerValues(values)
+    let given = [Setting(.with, job.companions)] + job.settings.filter { [.faults, .safety].contains($0.option) }
+    sweep = ranges.map { [method] ranges in
+      let options = ranges.map(\.shellWord) + given.flatMap(Self.words) + method
+      return (["distcheck", path.shellPath] + options + ["--timeout", "5m"]).joined(separator: " ")
+    }
   }
 
-  /// Adds a command line to each suggestion from the compiled specification. Also suggests a smaller model and a
+  /// Adds a command line to each suggestion from the compiled specification. Also suggests an open sweep and a
   /// simulation.
   func completing(_ given: [Suggestion]) -> [Suggestion] {
-    var suggestions: [Suggestion] = given + [smallerSize].compactMap(\.self)
+    var suggestions: [Suggestion] = given
     for (index, suggestion) in suggestions.enumerated() {
       let unchanged = values.filter { value in !suggestion.options.contains { $0.hasPrefix("\(value.name)=") } }
       suggestions[index].command = command("distcheck", unchanged, method + suggestion.options.map(\.shellWord))
     }
 
+    if let sweep {
+      let effect = "find the largest smaller model that can be checked in five minutes"
+      suggestions.append(Suggestion(effect: effect, options: [], command: sweep))
+    }
     let effect = "look for bugs with random walks, which prove nothing"
     return suggestions + [Suggestion(effect: effect, options: [], command: command("distcheck simulate", values, []))]
-  }
-
-  private var smallerSize: Suggestion? {
-    // With `--from`, the steps that lead to the starting state may not exist in a smaller model.
-    guard !hasLaterStart, model.isResizable != false else { return nil }
-
-    let sizes: [(name: String, value: Int)] = model.sizes.members.map { size in
-      let given: Int? = values.first { $0.name == size.key }.flatMap { Int($0.value) }
-      return (size.key, given ?? size.value.integer ?? 0)
-    }
-    guard let largest = sizes.max(by: { $0.value < $1.value }), largest.value > 1 else { return nil }
-    return Suggestion(
-      effect: "check a smaller model, which can hide a bug", options: ["-D", "\(largest.name)=\(largest.value - 1)"])
   }
 
   private func command(_ name: String, _ values: ConstantValues, _ options: [String]) -> String {

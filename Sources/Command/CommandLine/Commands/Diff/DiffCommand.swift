@@ -53,8 +53,8 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
 
   /// - Returns: Whether both versions have a verdict, and few enough states to be compared.
   private func compare(_ old: ModelVersion, _ new: ModelVersion) async throws -> Bool {
-    let first = try await old.check(milliseconds: limit.milliseconds)
-    let second = try await new.check(milliseconds: limit.milliseconds)
+    let first = try await old.check(milliseconds: limit.millisecondsLeft)
+    let second = try await new.check(milliseconds: limit.millisecondsLeft)
 
     var lines: [String] = []
     if first.finding != second.finding {

@@ -63,7 +63,7 @@ struct FileSimulation {
     var request = Request.Simulation(
       strategy: strategy, seed: seed, depth: options.depth ?? 100,
       threads: options.threads.count ?? min(256, Machine.processors), walks: options.walks,
-      timeoutMilliseconds: limit?.milliseconds)
+      timeoutMilliseconds: limit?.millisecondsLeft)
     request.runDepth = options.depth
     request.checksLiveness = !options.safety
     request.restarts = !options.independentWalks

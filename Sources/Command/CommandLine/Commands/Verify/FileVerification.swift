@@ -186,7 +186,7 @@ struct FileVerification {
       case .depth: .depth
       }
     request.maxStates = options.maxStates.count
-    request.timeoutMilliseconds = limit?.milliseconds
+    request.timeoutMilliseconds = limit?.millisecondsLeft
     request.countsCoverage = options.coverage || options.coverageFile != nil
     request.memory = options.memory.size?.bytes
     request.allowedGaps = options.allowedGaps
