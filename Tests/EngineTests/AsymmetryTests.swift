@@ -104,7 +104,8 @@ import Testing
     #expect(
       found?.message
         == "the initial states are not symmetric: swapping Worker 0 and Worker 1 in one of them gives a state that is not "
-        + "initial; add the missing initial states, or remove Worker from `interchangeable`")
+        + "initial, because the field leader starts as w0; if that is only a placeholder, start with nil; otherwise, "
+        + "add the missing initial states, or remove Worker from `interchangeable`")
   }
 
   @Test func guards() throws {

@@ -29,7 +29,19 @@ import Testing
     #expect(try reasons { Eventually("stored") { s in s.stored == [2, 2] } } == ["because stored = [0, 0] forever"])
     #expect(
       try reasons { Eventually("both") { s in s.isAcked && s.stored[0] == 2 } }
-        == ["because stored = [0, 0] and isAcked = false forever"])
+        == ["because stored[0] = 0 and isAcked = false forever"])
+  }
+
+  @Test func onlyTheFieldsThatTheGoalReadsAreShown() throws {
+    struct Node { var term = 0, isUp = false, beats = false }
+    let machine = Machine(Holder(field: [Node(), Node()])) {
+      Action("Start") { s in s.field[1] = Node(term: 1, isUp: true) }
+      Action("Beat", fairness: .weak) { s in s.field[1].beats.toggle() }
+    } claims: {
+      Eventually("started") { s in s.field[1].isUp && s.field[1].term == 1 }
+    }
+    #expect(
+      try check(machine).counterexample?.reasons == ["because field[1].term = 0 and field[1].isUp = false forever"])
   }
 
   @Test func aResponseIsExplainedByItsGoal() throws {

@@ -27,6 +27,8 @@ import Testing
     var note: Note?
     /// Whether the failover is one message of a frequent action, instead of an action of its own.
     var isMessage: Bool = false
+    /// Whether it is one choice of a frequent action.
+    var isChoice: Bool = false
 
     var initial: Initial<State> {
       for primary in Node.all {
@@ -64,9 +66,14 @@ import Testing
         s.scans += 1
       }
       Action("Failover") { s in
-        !isMessage && isDue(s)
+        !isMessage && !isChoice && isDue(s)
       } then: { s in
         failOver(&s)
+      }
+      Action("Choose", each: { _ in isChoice ? [false, true] : [] }) { s, fails in
+        !fails || isDue(s)
+      } then: { s, fails in
+        if fails { failOver(&s) }
       }
       Action("Receive", receiving: \.network) { s, message in
         if case .takeOver = message { isDue(s) } else { true }
@@ -125,6 +132,11 @@ import Testing
 
     expectAsymmetry(result, in: "action Receive")
     #expect((result.facts.stepCache?.states ?? 0 > 0) == (cache == .always))
+  }
+
+  @Test(.needs(.fullSize)) func aRareChoiceIsFound() throws {
+    let result = try search(Failover<Bool>(mistake: .firstOther, isChoice: true)) { $0.tables.use = .never }
+    expectAsymmetry(result, in: "action Choose")
   }
 
   /// Counts to a limit, and takes one other step shortly before it.

@@ -89,6 +89,79 @@ import Testing
     #expect(outcome.code == 0, "\(refusal.errors)\(outcome)")
   }
 
+  private static let leases = """
+    import DistCheck
+
+    struct Leases: Specification {
+      var nodes = 3
+      struct Node { var isLeader = false, lease: Int? = nil }
+      struct State { var node: [Node], client: String? }
+      var initial: Initial<State> { State(node: (0..<nodes).map { Node(isLeader: $0 == 0) }) }
+      var actions: Actions<State> {
+        Action("Grant", for: 0..<nodes, 0..<nodes) { s, l, n in s.node[l].isLeader } then: { s, l, n in s.node[n].lease = l }
+        Action("Serve", for: ["a", "b"]) { s, client in s.client = client }
+      }
+      var properties: Properties<State> {
+        Always("from a leader") { s in s.node.allSatisfy { $0.lease == nil || s.node[$0.lease!].isLeader } }
+      }
+      static var models: Models { Model("three", Leases()) }
+    }
+    """
+
+  @Test func aFieldThatIndexesTheNodesBecomesAnIdentity() async throws {
+    try Self.workspace.write("leases.swift", Self.leases)
+    let refusal = try await run("prove leases.swift")
+    #expect(refusal.code == 64 && refusal.errors.contains("var lease: NodeID?"), "\(refusal)")
+  }
+
+  /// Swift infers `[String?]` for the choices of "Serve".
+  @Test func aMappingNeedNotKnowThatAChoiceIsOptional() async throws {
+    try Self.workspace.write("leases.swift", Self.leases)
+    try Self.workspace.write(
+      "mapping.swift",
+      """
+      import DistCheck
+      struct Served: LogMapping {
+        typealias Spec = Leases
+        func read(_ line: LogValue, _ event: inout LogEvent<Leases>) throws { event.is("Serve", try line["to"].string) }
+      }
+      """)
+    for (client, code) in [("b", 0), ("c", 12)] as [(String, Int32)] {
+      try Self.workspace.write("served.ndjson", #"{"to": "\#(client)"}"# + "\n")
+      #expect(try await run("verify leases.swift --log mapping.swift served.ndjson").code == code)
+    }
+  }
+
+  @Test func aPlaceholderThatBreaksSymmetryGetsItsDeclaration() async throws {
+    let source = """
+      import DistCheck
+
+      struct Desk: Specification {
+        typealias Guest = ID<Clients, 2>
+        struct Clerk: Variables {
+          @PerRequest var guest: Guest = 0
+        }
+        struct State: Variables {
+          var guest = Guest.Processes<NoLocals>(), clerk = Single.Processes<Clerk>()
+          var ask = Method<Single, 4, Guest, Void>(.unordered)
+        }
+        var interchangeable: Interchangeable { Guest.self }
+        var actions: Actions<State> {
+          Role(\\.guest) { Call("ask", to: \\.ask) { s, me in me.id } }
+          Role(\\.clerk) { Handle("hear", \\.ask, into: \\.guest) { Reply(to: \\.ask) { s, me in } } }
+        }
+        static var models: Models { Model("two", Desk()).symmetric() }
+      }
+      """
+    try Self.workspace.write("desk.swift", source)
+    let refused = try await run("desk.swift")
+    let advice = try #require(refused.output.firstMatch(of: /desk.swift:6: .* the field clerk.guest .* write (.*?);/))
+
+    try Self.workspace.write("desk.swift", source.replacing("@PerRequest var guest: Guest = 0", with: advice.1))
+    let fixed = try await run("desk.swift")
+    #expect(fixed.code == 0, "\(fixed)")
+  }
+
   @Test(.needs(.z3)) func keyPathsInAProof() async throws {
     try Self.workspace.write(
       "paths.swift",

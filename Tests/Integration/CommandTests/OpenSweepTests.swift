@@ -43,17 +43,18 @@ import Testing
 
   @Test func reportsTheLargestCombinationsAndClaimsNoMore() async throws {
     let outcome = try await run("-D switches=3... --faults crash=0... --max-states 50 --json")
-    let lines = try outcome.output.split(separator: "\n").map { try JSON(String($0)) }
+    let lines = outcome.output.split(separator: "\n").compactMap { JSON(parsing: String($0)) }
     let sweep = try #require(lines.last)["openSweep"]
     #expect(outcome.code == 0 && sweep["ending"].string == "exhausted", "\(outcome)")
 
     // There are 2^n states, and half as many again with the only crash that can happen.
     let checked = lines.dropLast().map { "\($0["distinctStates"].integer ?? 0) \($0["verdict"].string ?? "")" }
     #expect(checked.sorted() == [12, 12, 16, 24, 24, 32, 48, 48, 8].map { "\($0) holds" })
-    let largest = sweep["largest"][0]
+    let largest = try #require(sweep["largest"].array.first)
     #expect(largest["values"]["switches"].integer == 5 && largest["distinctStates"].integer == 48)
-    #expect(largest["next"][0]["value"].integer == 6 && largest["next"][1]["estimatedSeconds"].isNull)
-    #expect(sweep["unfinished"][0]["values"]["switches"].integer == 6)
+    #expect(largest["next"].array.map { $0["value"] } == [6, 3])
+    #expect(largest["next"].array.map { $0["estimatedSeconds"] == .null } == [false, true])
+    #expect(sweep["unfinished"].array.map { $0["values"]["switches"] } == [6])
   }
 
   @Test func stopsAtTheSmallestViolation() async throws {
@@ -76,7 +77,8 @@ import Testing
   @Test func smallCombinationsMayMissAGoalOrAnAssumption() async throws {
     let outcome = try await run("-D switches=1... -D goal=3 -D needsEven=true --max-states 20")
     #expect(outcome.code == 0 && outcome.output.contains("switches=4: holds"), "\(outcome)")
-    #expect(outcome.output.contains("goal: switches=2\n") && outcome.output.contains("is false: switches=1; switches=3"))
+    #expect(
+      outcome.output.contains("goal: switches=2\n") && outcome.output.contains("is false: switches=1; switches=3"))
 
     let never = try await run("-D switches=1... -D goal=9 --max-states 20")
     #expect(never.code == 12 && never.output.contains("never reached: \"enough\""), "\(never)")
@@ -88,7 +90,7 @@ import Testing
     #expect(large.output.contains(sweep) && !large.output.contains("roughly"), "\(large)")
 
     let nearlyDone = try await run("-D switches=14 --max-depth 11 --json")
-    let estimate = try #require(JSON(nearlyDone.output)["estimate"]["distinctStates"].integer)
+    let estimate = try #require(JSON(parsing: nearlyDone.output)?["estimate"]["distinctStates"].integer)
     #expect((1 << 13...1 << 15).contains(estimate))
   }
 

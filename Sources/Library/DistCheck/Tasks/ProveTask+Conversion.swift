@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckMessages
+import DistCheckRuntime
 import DistCheckStateSpace
-import DistCheckSystem
 
 extension ProveTask {
   /// Refuses a draft with Swift's collections or an unbounded network, and lists all that has to change.
