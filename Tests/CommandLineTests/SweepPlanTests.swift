@@ -44,7 +44,7 @@ import Testing
     let cost = Self.geometric(factors)
     let run = Simulation(faults: [false, false, true], limit: 120, cost: cost)
     let all = (0..<8).flatMap { a in (0..<8).flatMap { b in (0..<8).map { [a, b, $0] } } }
-    #expect(all.filter { cost($0) < 10 }.allSatisfy(run.finished.contains))
+    #expect(all.filter { cost($0) < 10 }.allSatisfy { run.finished.contains($0) })
     #expect(run.seconds <= 120.2)
   }
 

@@ -32,7 +32,7 @@ import Testing
   }
 
   @Test func aNameOfTheFileIsLeftAlone() {
-    #expect(CallMistake.all(in: ["let step = Step(kind: 1)", "struct Step { var kind: Int }"]).allSatisfy(\.isEmpty))
+    #expect(CallMistake.all(in: ["let step = Step(kind: 1)", "struct Step { var kind: Int }"]).joined().isEmpty)
   }
 
   @Test(arguments: ["Specs", "Examples", "Benchmarks"]) func correctFilesHaveNone(folder: String) throws {
