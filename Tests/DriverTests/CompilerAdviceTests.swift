@@ -123,7 +123,7 @@ import Testing
     ("struct A: Specification { struct State { var n = 0; func f() { n ^+= 1 } } }", immutable),
     ("func f() -> Initial<State> { return ^State() }", returned),
     ("func Never() {}; var properties: P { ^Never(a) }", "no exact matches in call"),
-    ("var properties: P { ^Step(a) { s in b } }", "no exact matches in call"),
+    ("var properties: P { ^Step(a) { s, t in b } }", "no exact matches in call"),
     ("var actions: A { Action(a) { s in ^Rule(b) } }", "cannot find 'Rule' in scope"),
     ("Action(a) { s in }.fair(^for: N.self)", "missing argument for parameter 'where' in call"),
     ("var p = Node.Processes<L>(); s.p.^seen", "'Processes<N, 2, L>' has no member 'seen'"),
@@ -133,14 +133,9 @@ import Testing
     ("Action(a, for: N.self, [b, c], each: f) { s, a, b, c in ^x }", "cannot find 'x' in scope"),
     ("func f() { ^s.n = 1 }", "cannot find 's' in scope"),
     ("let a = 1^ let b = 2", "consecutive statements on a line must be separated by ';'"),
-    ("LeadsTo(a) { s in true }^", "missing argument for parameter 'then' in call"),
     (
       "struct Job {}; a ^== 1",
       "operator function '==' on 'BinaryInteger' requires that 'Job' conform to 'BinaryInteger'"
-    ),
-    (
-      "Always(a) ^{ s, c in true }",
-      "contextual closure type '(borrowing S) -> Bool' expects 1 argument, but 2 were used"
     ),
   ])
   func isSilentAboutOtherCauses(source: String, message: String) { #expect(advice(source, message) == "") }

@@ -8,8 +8,9 @@ struct CallMistake {
   struct Repair {
     let text: String
     let token: Int
-    /// Whether the compiler's own message tends to point elsewhere, so that advice which relies on it would mislead.
-    var misleadsCompiler: Bool = false
+    let kind: Kind
+
+    enum Kind { case parameterCount, order, label, argumentCount }
   }
 
   let call: CallSyntax
@@ -20,10 +21,30 @@ struct CallMistake {
   static func all(in sources: [String]) -> [[CallMistake]] {
     CallSyntax.all(named: Set(Signature.all.keys), in: sources).map { calls in
       calls.compactMap { call in
-        let repairs = Repairs(call: call, signatures: Signature.all[call.name] ?? [])
+        let repairs = Repairs(call: call, signatures: signatures(for: call, in: sources))
         return repairs.fit(call.arguments) ? nil : CallMistake(call: call, repair: repairs.first)
       }
     }
+  }
+
+  /// The closures of `On` take the values of a case, and before them the packet if there is one.
+  private static func signatures(for call: CallSyntax, in sources: [String]) -> [Signature] {
+    let all = Signature.all[call.name] ?? []
+    guard call.name == "On", call.arguments.count > 2, call.arguments[2].label == nil,
+      let name = call.arguments[2].words.last?.text, let count = payloadCount(ofCase: name, in: sources)
+    else { return all }
+
+    let hasPackets = sources.contains { $0[...].has("Packet") || $0[...].has("AddressedMessage") }
+    return all.filter { [count + 1, hasPackets ? count + 2 : count + 1].contains($0.parameters.last?.parameterCount) }
+  }
+
+  /// Nil unless all declarations of a case with this name agree.
+  private static func payloadCount(ofCase name: String, in sources: [String]) -> Int? {
+    let counts = sources.map { SourceWord.all(in: $0, SourceTokens($0)) }.flatMap { words in
+      words.indices.filter { words[$0].text == "case" }.flatMap { words[($0 + 1)...].statement.items }
+        .filter { $0.first?.text == name }.map { $0.dropFirst().group.dropFirst().dropLast().items.count }
+    }
+    return Set(counts).count == 1 ? counts[0] : nil
   }
 }
 
@@ -52,7 +73,7 @@ private struct Repairs {
     let closure = argument.label.map { "the closure after \($0):" } ?? "this closure"
     let wanted = needed == 0 ? "takes no parameters" : "takes \(counted(needed, "parameter"))"
     return Repair(
-      text: "\(closure) of \(call.name) \(wanted), but has \(given == 0 ? "none" : "\(given)")", token: argument.token)
+      text: "\(closure) of \(call.name) \(wanted), but has \(given == 0 ? "none" : "\(given)")", token: argument.token, kind: .parameterCount)
   }
 
   // MARK: Order
@@ -68,11 +89,12 @@ private struct Repairs {
         else { continue }
 
         func name(_ position: Int) -> String { signature.parameters[position].description }
-        let all = positions.sorted().map(name).filter { $0 != "the value" }.joined(separator: ", ")
+        let all = zip(positions, call.arguments).filter { !$1.isFirstTrailing || [positions[early], positions[late]].contains($0) }
+          .map(\.0).sorted().map(name).filter { $0 != "the value" }.joined(separator: ", ")
         return Repair(
           text:
             "\(name(positions[late])) must come before \(name(positions[early])) in \(call.name); the order is \(all)",
-          token: arguments[late].token, misleadsCompiler: true)
+          token: arguments[late].token, kind: .order)
       }
     }
     return nil
@@ -117,12 +139,13 @@ private struct Repairs {
       func fits(_ label: String?) -> Bool {
         var arguments = call.arguments
         arguments[index].label = label
+        arguments[index].isLiteral = true
         return fit(arguments)
       }
 
       let fitting = known.filter(fits)
       let closest = argument.label.flatMap { Spelling.closest(to: $0, among: fitting) }
-      let labels = closest.map { [$0] } ?? mostUsual(fitting)
+      let labels = closest.map { [$0] } ?? likeliest(of: fitting, for: argument)
       let list = labels.map { "\($0):" }.joined(separator: " or ")
       let text: String? =
         switch argument.label {
@@ -131,13 +154,14 @@ private struct Repairs {
           "\(call.name) takes this argument without a label; remove \(label):"
         case let label?: labels.isEmpty ? nil : "\(call.name) cannot take \(label): here; write \(list)"
         }
-      if let text { return Repair(text: text, token: argument.token, misleadsCompiler: true) }
+      if let text { return Repair(text: text, token: argument.token, kind: .label) }
     }
     return nil
   }
 
-  private func mostUsual(_ labels: [String]) -> [String] {
-    let usual = labels.filter(["for", "each", "receiving", "losing", "then"].contains)
+  private func likeliest(of labels: [String], for argument: Argument) -> [String] {
+    let isFairness = argument.words.prefix(2).contains { ["weak", "strong"].contains($0.text) }
+    let usual = labels.filter((isFairness ? ["fairness"] : ["for", "each", "receiving", "losing", "then"]).contains)
     return usual.isEmpty ? labels : usual
   }
 
@@ -145,7 +169,7 @@ private struct Repairs {
 
   private var missingArgument: Repair? {
     for signature in signatures.sorted(by: { $0.parameters.count < $1.parameters.count }) {
-      for index in signature.parameters.indices where !signature.parameters[index].isOptional {
+      for index in signature.parameters.indices.reversed() where !signature.parameters[index].isOptional {
         var shorter = signature
         shorter.parameters.remove(at: index)
         guard fit(call.arguments, [shorter]) else { continue }
@@ -153,7 +177,7 @@ private struct Repairs {
         let parameter = signature.parameters[index]
         let isTrailing = parameter.parameterCount != nil && !call.arguments.contains(where: \.isFirstTrailing)
         let missing = isTrailing ? "its closure" : parameter.description
-        return Repair(text: "\(call.name) needs \(missing)", token: call.tokens.lowerBound)
+        return Repair(text: "\(call.name) needs \(missing)", token: call.tokens.lowerBound, kind: .argumentCount)
       }
     }
     return nil
@@ -168,7 +192,7 @@ private struct Repairs {
         return Repair(
           text:
             "this \(call.name) can have at most \(count) after for:; combine some of them into a collection of tuples",
-          token: call.arguments[start + count].token, misleadsCompiler: true)
+          token: call.arguments[start + count].token, kind: .label)
       }
     }
 
@@ -176,7 +200,7 @@ private struct Repairs {
       var arguments = call.arguments
       arguments.remove(at: index)
       guard let label = argument.label, fit(arguments) else { continue }
-      return Repair(text: "\(call.name) cannot take \(label): here", token: argument.token)
+      return Repair(text: "\(call.name) cannot take \(label): here", token: argument.token, kind: .argumentCount)
     }
     return nil
   }

@@ -16,6 +16,8 @@ struct CallSyntax {
     let form: Form
     /// Whether this is the closure after the parentheses, which needs no label.
     var isFirstTrailing: Bool = false
+    /// Whether to take the spelling literally, and so rule out that a name stands for a function, or `.max` for a number.
+    var isLiteral: Bool = false
     let words: ArraySlice<SourceWord>
 
     var isClosure: Bool { if case .closure = form { true } else { false } }
@@ -109,6 +111,16 @@ struct CallSyntax {
       if endsList(rest) { return count }
       guard rest.popFirst()?.text == "," else { break }
     }
-    return closure.contains { $0.text == "$" } ? nil : 0
+    return usesOwnArguments(closure) ? nil : 0
+  }
+
+  /// A brace may open a block or another closure, so `$0` inside it only counts in a block of a statement.
+  private static func usesOwnArguments(_ closure: ArraySlice<SourceWord>) -> Bool {
+    let hasBlocks = closure.contains { ["if", "guard", "for", "while", "switch", "do"].contains($0.text) }
+    var rest = closure
+    while let word = rest.first, word.text != "$" {
+      rest = word.text == "{" && !hasBlocks ? rest.afterGroup : rest.dropFirst()
+    }
+    return !rest.isEmpty
   }
 }

@@ -108,8 +108,8 @@ extension Signature {
     Action _:string hearing:path into:path
     Action _:string hearing:path into:path when:{2}
     Action _:string losing:path
-    Action _:string losing:path above:any
-    Action _:string losing:path above:any when:{2}
+    Action _:string losing:path above:plain
+    Action _:string losing:path above:plain when:{2}
     Action _:string losing:path when:{2}
     Action _:string losingWrites:path
     Action _:string losingWrites:path when:{2}
@@ -124,8 +124,8 @@ extension Signature {
     Action _:string splitting:path when:{2}
     Action _:string tearing:path
     Action _:string tearing:path when:{2}
-    Action _:string ticking:path drift:any fairness:member?
-    Action _:string ticking:path drift:any fairness:member? when:{2}
+    Action _:string ticking:path drift:plain fairness:member?
+    Action _:string ticking:path drift:plain fairness:member? when:{2}
     Action _:string … when:{1}? then:{1}
     AlmostSurely _:string goal:{1}
     Always _:string holds:{1}
@@ -136,32 +136,32 @@ extension Signature {
     Assert _:string holds:{2}
     Assume _:string holds:{0}
     Await _:string until:{2}
-    BoundedStaleness _:{1} versions:any named:string?
+    BoundedStaleness _:{1} versions:plain named:string?
     Branch body:{0}
     Break
     CacheConsistent _:{1} named:string?
     Call _:string to:path accepting:member? request:{2} reply:{3}? timeout:{2}
-    Call _:string to:path at:any? attempts:any? accepting:member? reconnects:any? into:path? request:{2}? reply:{3}? timeout:{2}?
-    Call _:string to:path at:{2} attempts:any? accepting:member? reconnects:any? into:path? request:{2}? reply:{3}? timeout:{2}?
-    Call _:string to:path attempts:any? accepting:member? request:{2} reply:{3}? timeout:{2}?
-    CallAll _:string to:path among:{2} until:any? deduplicates:any? attempts:any? accepting:member? reconnects:any? into:path? request:{2}? reply:{4}? timeout:{2}?
-    CallAll _:string to:path until:any? deduplicates:any? attempts:any? accepting:member? reconnects:any? into:path? request:{2}? reply:{4}? timeout:{2}?
+    Call _:string to:path at:any? attempts:plain? accepting:member? reconnects:plain? into:path? request:{2}? reply:{3}? timeout:{2}?
+    Call _:string to:path at:{2} attempts:plain? accepting:member? reconnects:plain? into:path? request:{2}? reply:{3}? timeout:{2}?
+    Call _:string to:path attempts:plain? accepting:member? request:{2} reply:{3}? timeout:{2}?
+    CallAll _:string to:path among:{2} until:any? deduplicates:plain? attempts:plain? accepting:member? reconnects:plain? into:path? request:{2}? reply:{4}? timeout:{2}?
+    CallAll _:string to:path until:any? deduplicates:plain? attempts:plain? accepting:member? reconnects:plain? into:path? request:{2}? reply:{4}? timeout:{2}?
     Causal _:{1} named:string?
     CausalConvergence _:{1} named:string?
     CausalMemory _:{1} named:string?
     Check _:string holds:{1}
     Continue
-    Distribution _:string upTo:any counting:string? until:{1}
+    Distribution _:string upTo:plain counting:string? until:{1}
     Either _:{0} or:{0}
     Either _:{0} or:{0} or:{0}
     Either branches:{0}
     Eventually _:string holds:{1}
     EventuallyAlways _:string holds:{1}
     EventuallyConsistent _:{1} named:string?
-    Expected _:string at:any value:{1}
+    Expected _:string at:plain value:{1}
     Expected _:string of:any until:{1}
     Expected _:string of:any until:{1} given:{1}
-    Expected _:string of:any within:any?
+    Expected _:string of:any within:plain?
     Expected _:string value:{1} when:{1}
     Expected _:string value:{1} when:{1} given:{1}
     ForEach _:string _:path as:path order:member? do:{0}
@@ -169,7 +169,7 @@ extension Signature {
     Goto _:string
     Guarantees _:{1} _:any named:string?
     Handle _:string _:path fault:member? when:{3}? then:{3}
-    Handle _:string _:path into:path? concurrency:any? fault:member? when:{3}? do:{0}
+    Handle _:string _:path into:path? concurrency:plain? fault:member? when:{3}? do:{0}
     If _:string _:{2} then:{0} else:{0}?
     If _:{1} then:{0} else:{0}?
     Inductive _:string holds:{1}
@@ -212,10 +212,10 @@ extension Signature {
     OnCrash _:{2}
     PRAM _:{1} named:string?
     Probability _:string of:{1} given:{1}
-    Probability _:string within:any? counting:string? of:{1}
+    Probability _:string within:plain? counting:string? of:{1}
     Procedure _:string body:{0}
     ProcessorConsistent _:{1} named:string?
-    Quantile _:string _:any counting:string? until:{1}
+    Quantile _:string _:plain counting:string? until:{1}
     ReadYourWrites _:{1} named:string?
     Receive _:string from:path when:{3}? then:{3}
     Refines _:string _:any by:{1}
@@ -226,8 +226,8 @@ extension Signature {
     Returns _:string for:type _:type result:{4}
     Returns _:string for:type result:{3}
     Returns _:string result:{2}
-    Role _:path crashes:member? durable:any? fairness:member? daemon:any? program:{0}
-    Routine _:string daemon:any? body:{0}
+    Role _:path crashes:member? durable:plain? fairness:member? daemon:plain? program:{0}
+    Routine _:string daemon:plain? body:{0}
     Safe _:{1} named:string?
     Scenario _:string _:any steps:{0}
     SequentiallyConsistent _:{1} named:string?
@@ -238,8 +238,8 @@ extension Signature {
     Sometimes _:string holds:{1}
     Step _:string holds:{2}
     Temporal _:string _:any
-    Ticks _:path _:path _:path drift:any fairness:member?
-    Ticks _:path _:path drift:any fairness:member?
+    Ticks _:path _:path _:path drift:plain fairness:member?
+    Ticks _:path _:path drift:plain fairness:member?
     Until _:string holds:{1} until:{1}
     View _:string represent:{1}
     Watch _:string _:path into:path changed:{3}? listed:{3}?

@@ -141,11 +141,18 @@ enum CompilerAdvice {
 
   /// - Parameter repair: The repair of the innermost mistaken call around the error.
   private static func advice(for error: CompilerMessage, _ repair: CallMistake.Repair?) -> Advice? {
-    if let advice = adviceForOwnType(error) ?? adviceForGuess(error) { return advice }
-    guard let repair else { return advice(forMessageOf: error) }
+    let guess = adviceForOwnType(error) ?? adviceForGuess(error)
+    guard let repair else { return guess ?? advice(forMessageOf: error) }
 
-    let isMisled = repair.misleadsCompiler || Diagnostics.isTooComplex(error.text)
-    return (isMisled ? nil : advice(forMessageOf: error)) ?? Advice(repair.text, at: repair.token)
+    // After a wrong order or label, the compiler's message tends to point elsewhere.
+    let own = Advice(repair.text, at: repair.token)
+    let general = Diagnostics.isTooComplex(error.text) ? nil : advice(forMessageOf: error)
+    return switch repair.kind {
+    case .order: own
+    case .label: guess ?? own
+    case .argumentCount: guess ?? general ?? own
+    case .parameterCount: guess ?? general.map { Advice("\(own.text); \($0.text)", at: own.index) } ?? own
+    }
   }
 
   private static func advice(forMessageOf error: CompilerMessage) -> Advice? {

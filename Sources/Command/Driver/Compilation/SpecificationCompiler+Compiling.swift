@@ -64,6 +64,7 @@ extension SpecificationCompiler {
         // The file may be correct, and merely hard to type-check.
         var fallback = self
         fallback.limitsTypeChecker = false
+        diagnostics = ""
         return try await fallback.compile(build, main: main, texts: texts, in: work, &diagnostics)
       }
     }

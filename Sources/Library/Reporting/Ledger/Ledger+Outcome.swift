@@ -42,6 +42,7 @@ extension Ledger {
     case onlyProved
     case notNamed
     case firstModelOnly
+    case notSwept
     case anotherShard
     case anotherRank
     case notSimulated
@@ -71,7 +72,7 @@ extension Ledger {
     package var permitsSuccess: Bool {
       switch self {
       // The command line or the specification says that this work is not wanted here.
-      case .nightly, .onlyProved, .notNamed, .firstModelOnly, .anotherShard, .anotherRank, .notSimulated: true
+      case .nightly, .onlyProved, .notNamed, .firstModelOnly, .notSwept, .anotherShard, .anotherRank, .notSimulated: true
       case .safetyOnly, .anyMessages, .fewestFaults, .startsLater, .notSelected, .scenario: true
       // A file can have a specification that is only a building block of others.
       case .noModels: true
@@ -96,6 +97,7 @@ extension Ledger {
       case .onlyProved: "models marked .onlyProved() are for distcheck prove"
       case .notNamed: "--model selects other models"
       case .firstModelOnly: "without --model, -D applies only to the first model"
+      case .notSwept: "an open sweep checks only one model"
       case .anotherShard: "another shard does this part of the job"
       case .anotherRank: "the first rank reports the results"
       case .notSimulated: "distcheck simulate does not run scenarios"

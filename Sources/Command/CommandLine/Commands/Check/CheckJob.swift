@@ -145,7 +145,7 @@ struct CheckJob: Sendable {
 
   func reasonForSkipping(_ model: ModelRunner.Model) -> Ledger.Reason {
     if !modelNames.isEmpty { return .notNamed }
-    if changesModel { return .firstModelOnly }
+    if changesModel { return openEnds == nil ? .firstModelOnly : .notSwept }
     return model.isOnlyProved == true ? .onlyProved : .nightly
   }
 }
