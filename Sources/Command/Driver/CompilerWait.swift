@@ -3,9 +3,17 @@ import Synchronization
 
 /// The time that the user spends waiting for the compiler. It counts towards `--timeout`.
 package enum CompilerWait {
+  /// When a compilation is cancelled.
+  package enum Cancellation: Sendable {
+    case atLimit
+    /// At the limit, unless that is too short for any compilation.
+    case afterLeastTime
+    case never
+  }
+
   private struct State {
     var limit: Duration?
-    var isStrict: Bool = false
+    var cancellation: Cancellation = .afterLeastTime
     var earlier: Duration = .zero
     /// Waits can overlap. This is when the first of the current ones began.
     var start: ContinuousClock.Instant?
@@ -24,11 +32,10 @@ package enum CompilerWait {
   private static var leastForCompiler: Duration { patience * 1.5 }
   private static var leastForSearch: Duration { patience / 2 }
 
-  /// - Parameter isStrict: Whether the compiler must keep even to a short limit.
-  package static func setLimit(_ limit: Duration?, isStrict: Bool = false) {
+  package static func setLimit(_ limit: Duration?, cancelling cancellation: Cancellation = .afterLeastTime) {
     state.withLock { state in
       state.limit = limit
-      state.isStrict = isStrict
+      state.cancellation = cancellation
     }
     restart()
   }
@@ -73,7 +80,8 @@ package enum CompilerWait {
     _ work: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
     let allowed: Duration? = state.withLock { state in
-      state.limit.map { (state.isStrict ? $0 : max($0, leastForCompiler)) - state.time }
+      guard let limit = state.limit, state.cancellation != .never else { return nil }
+      return (state.cancellation == .atLimit ? limit : max(limit, leastForCompiler)) - state.time
     }
     return try await counting {
       try await withThrowingTaskGroup(of: Value?.self) { group in

@@ -60,7 +60,7 @@ package struct OpenSweepReport: Sendable {
   package var unfinished: [Unfinished] = []
   /// The combinations for which an assumption is false.
   package var excluded: [Combination] = []
-  /// The combinations that do not reach some `Sometimes` goal, although a larger one does.
+  /// The combinations that do not reach some `Sometimes` goal, although another one does.
   package var tooSmall: [Combination] = []
   /// The violation that the model expects, if no combination has shown it.
   package var missingViolation: String?

@@ -201,8 +201,10 @@ struct ModelRunner: Sendable {
       }
       throw CommandError(.inconclusive, "\(subject): stopped while the list of models was being computed")
     case .outOfTime(during: .start):
-      throw CommandError(
+      var error = CommandError(
         .inconclusive, "\(subject): stopped while assumptions and initial states were being computed")
+      error.isOutOfTime = true
+      throw error
     case .outOfTime(during: .search), .interrupted(during: .search):
       throw CommandError(
         .inconclusive, "\(subject): stopped while a guard, effect or property was still running")

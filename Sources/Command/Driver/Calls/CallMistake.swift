@@ -73,7 +73,8 @@ private struct Repairs {
     let closure = argument.label.map { "the closure after \($0):" } ?? "this closure"
     let wanted = needed == 0 ? "takes no parameters" : "takes \(counted(needed, "parameter"))"
     return Repair(
-      text: "\(closure) of \(call.name) \(wanted), but has \(given == 0 ? "none" : "\(given)")", token: argument.token, kind: .parameterCount)
+      text: "\(closure) of \(call.name) \(wanted), but has \(given == 0 ? "none" : "\(given)")", token: argument.token,
+      kind: .parameterCount)
   }
 
   // MARK: Order
@@ -89,8 +90,10 @@ private struct Repairs {
         else { continue }
 
         func name(_ position: Int) -> String { signature.parameters[position].description }
-        let all = zip(positions, call.arguments).filter { !$1.isFirstTrailing || [positions[early], positions[late]].contains($0) }
-          .map(\.0).sorted().map(name).filter { $0 != "the value" }.joined(separator: ", ")
+        let all = zip(positions, call.arguments).filter {
+          !$1.isFirstTrailing || [positions[early], positions[late]].contains($0)
+        }
+        .map(\.0).sorted().map(name).filter { $0 != "the value" }.joined(separator: ", ")
         return Repair(
           text:
             "\(name(positions[late])) must come before \(name(positions[early])) in \(call.name); the order is \(all)",

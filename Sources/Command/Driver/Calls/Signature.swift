@@ -21,7 +21,8 @@ struct Signature {
       case .type: form == "type"
       case .keyPath: form == "path" || parameterCount != nil
       case .string: form == "string" || form == "any"
-      case .member: ["member", "any"].contains(form) || !argument.isLiteral && (form == "plain" || parameterCount != nil)
+      case .member:
+        ["member", "any"].contains(form) || !argument.isLiteral && (form == "plain" || parameterCount != nil)
       case .other: form != "type" && !(argument.isLiteral && parameterCount != nil)
       }
     }

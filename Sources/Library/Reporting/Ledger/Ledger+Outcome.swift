@@ -72,7 +72,8 @@ extension Ledger {
     package var permitsSuccess: Bool {
       switch self {
       // The command line or the specification says that this work is not wanted here.
-      case .nightly, .onlyProved, .notNamed, .firstModelOnly, .notSwept, .anotherShard, .anotherRank, .notSimulated: true
+      case .nightly, .onlyProved, .notNamed, .firstModelOnly, .notSwept, .anotherShard, .anotherRank, .notSimulated:
+        true
       case .safetyOnly, .anyMessages, .fewestFaults, .startsLater, .notSelected, .scenario: true
       // A file can have a specification that is only a building block of others.
       case .noModels: true

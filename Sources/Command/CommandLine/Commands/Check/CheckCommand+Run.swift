@@ -7,7 +7,6 @@ import DistCheckReporting
 extension CheckCommand {
   func run() async throws {
     let start = ContinuousClock.now
-    limitCompilation()
     var command = self
     if replay == nil, let path = paths.first {
       command.models.names = try await self.start.models(models.names, of: path, constants, compilation)
@@ -21,6 +20,9 @@ extension CheckCommand {
   }
 
   func check() async throws -> (run: Run, status: Status) {
+    // A run with a checkpoint has to get further than the last one, and all ranks need the same time limit.
+    CompilerWait.setLimit(
+      distributed.isSet ? nil : timeout.limit?.duration, cancelling: checkpoint == nil ? .afterLeastTime : .never)
     let ledger = Ledger()
     let files = filesOfShard(openedIn: ledger)
 

@@ -16,7 +16,6 @@ struct WatchCommand: AsyncParsableCommand {
     while Interrupts.count == 0 {
       let saved = SavedFiles(at: command.paths, with: command.compilation.companions)
       EarlierReports(namedIn: CommandLine.arguments).remove()
-      command.limitCompilation()
       let run: Run
       (run, status) = try await command.check()
       // If the file does not compile, the compiler's messages are enough.

@@ -17,7 +17,7 @@ final class OpenSweep {
   private var count: Int = 0
   private var holding: [(point: SweepPoint, report: Report)] = []
   private var excluded: [(point: SweepPoint, error: CommandError)] = []
-  /// The combinations that fail only because they do not reach a `Sometimes` goal. A larger one may reach it.
+  /// The combinations that fail only because they do not reach a `Sometimes` goal. No smaller one has reached it.
   private var goalless: [(point: SweepPoint, result: Result)] = []
   private var unfinished: [(point: SweepPoint, reason: String, result: Result?)] = []
   /// The sizes that have been compiled, and how long the latest compilation has taken.
@@ -88,7 +88,7 @@ final class OpenSweep {
 
     let title = ends.combination(at: point).map { "\($0.name)=\($0.value)" }.joined(separator: " ")
     ProgressLine.begin("\(model.name), \(title)", count: "\(holding.count) hold")
-    CompilerWait.setLimit(end - .now, isStrict: true)
+    CompilerWait.setLimit(end - .now, cancelling: .atLimit)
     unfinished.removeAll { $0.point == point }
     do {
       let before = ContinuousClock.now
@@ -101,8 +101,12 @@ final class OpenSweep {
       excluded.append((point, error))
       plan.record(.excluded, of: point)
     } catch let error as CommandError where error.isOutOfTime || Interrupts.count > 0 {
-      unfinished.append((point, error.isOutOfTime ? "the time ran out during its compilation" : "interrupted", nil))
+      unfinished.append((point, error.isOutOfTime ? "the time ran out before its search began" : "interrupted", nil))
       plan.record(.stopped(after: turn.seconds, secondsLeft: nil), of: point)
+    } catch let error as CommandError where error.status == .usage && !point.isStart {
+      // The value does not fit its constant.
+      unfinished.append((point, error.reason, nil))
+      plan.record(.tooLarge, of: point)
     } catch let error as CommandError where error.status != .usage {
       return { [self] in reporter.fail(error, run(at: point, of: model)) }
     }
@@ -112,7 +116,8 @@ final class OpenSweep {
   private func note(_ given: Result, at point: SweepPoint, of model: ModelRunner.Model) -> (() -> Void)? {
     var result = given
     let report = result.checked.report
-    let search = SweepCosts.Search(states: report.distinctStates, seconds: report.seconds)
+    let search = SweepCosts.Search(
+      states: report.distinctStates, seconds: report.seconds + (report.markov?.seconds ?? 0))
 
     switch (report.verdict, report.stopReason) {
     case (.holds, _):
@@ -123,7 +128,7 @@ final class OpenSweep {
       show(result, at: point, of: model)
       holding.append((point, result.checked.report))
       plan.record(.finished(search), of: point)
-    case (.violated, _) where report.onlyMissesGoals:
+    case (.violated, _) where report.onlyMissesGoals && !holding.contains(where: { point.isAtLeast($0.point) }):
       goalless.append((point, result))
       plan.record(.finished(search), of: point)
     case (.inconclusive, .timeout), (.inconclusive, .interrupt):
@@ -154,7 +159,10 @@ final class OpenSweep {
     }
     // Of the combinations that miss a goal to the end, the largest is the most telling.
     let missed = goalless.last { !isBelowHolding($0.point) && !hasHoldingVariant($0.point) }
-    let failure = failure ?? missed.map { missed in { [self] in show(missed.result, at: missed.point, of: model) } }
+    // A search can be stopped after it has met a violation, but before it has the path.
+    let suspect = unfinished.first { $0.result?.checked.report.facts.networkSets?.suspicion != nil }
+    let doubt = missed ?? suspect.flatMap { entry in entry.result.map { (point: entry.point, result: $0) } }
+    let failure = failure ?? doubt.map { doubt in { [self] in show(doubt.result, at: doubt.point, of: model) } }
 
     var report = OpenSweepReport(specification: base.file.path, model: model.name)
     report.ending =
