@@ -300,7 +300,7 @@ import Testing
 
     #expect(outcome.code == 20)
     #expect(outcome.output.contains("inconclusive: stopped by --timeout after all states had been explored"))
-    #expect(outcome.output.contains("the test of iteration orders was stopped by --timeout"))
+    #expect(outcome.output.contains("the test of iteration orders was stopped by the time limit"))
   }
 
   #if os(Linux)

@@ -74,7 +74,8 @@ import Testing
     #expect(outcome.code == 20)
     #expect(
       outcome.output.contains(
-        "  ways: inconclusive: --max-depth limited paths to 3 states; no problems found in the explored states\n"))
+        "  ways: inconclusive: paths were limited to 3 states (raise --max-depth); no problems found in the explored states\n"
+      ))
     // The five states are 0, 1 and 2 on one path, and 20 and 7 on the other.
     #expect(outcome.output.contains("    5 distinct, "))
     #expect(outcome.output.contains(", 2 not explored\n"))
