@@ -20,7 +20,7 @@ final class OpenSweep {
   /// The combinations that fail only because they do not reach a `Sometimes` goal. No smaller one has reached it.
   private var goalless: [(point: SweepPoint, result: Result)] = []
   private var unfinished: [(point: SweepPoint, reason: String, result: Result?)] = []
-  /// The sizes that have been compiled, and how long the latest compilation has taken.
+  /// The sizes that have been compiled, and the longest time that this has taken.
   private var compiledSizes: Set<[String]> = []
   private var compilationSeconds: Double = 0
 
