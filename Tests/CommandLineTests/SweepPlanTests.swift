@@ -73,6 +73,18 @@ import Testing
     #expect(run.estimates(from: [3]) == [nil])
   }
 
+  @Test func aConstantThatAddsNoStatesGetsTheTimeThatIsLeft() {
+    let run = Simulation(faults: [false, false], limit: 30) { 0.001 * pow(20, Double($0[0])) }
+    #expect(run.finished.contains([2, 3]) && run.finished.contains([0, 8]))
+  }
+
+  @Test func aVariantWhoseStartIsExcludedDoesNotWait() throws {
+    var plan = SweepPlan(variants: 2, axes: [(length: 100, isFault: false)])
+    plan.record(.finished(.init(states: 1, seconds: 0)), of: SweepPoint(variant: 0, steps: [0]))
+    plan.record(.excluded, of: SweepPoint(variant: 1, steps: [0]))
+    #expect(plan.next(timeLeft: 3) { _ in 0 }?.point == SweepPoint(variant: 1, steps: [1]))
+  }
+
   @Test func anExcludedCombinationDoesNotHideTheNext() {
     let run = Simulation(faults: [false], limit: 100) { $0[0] % 2 == 1 ? nil : 0.01 * pow(5, Double($0[0])) }
     #expect(run.finished == [[0], [2], [4]])

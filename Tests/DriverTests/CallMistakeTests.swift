@@ -27,6 +27,11 @@ import Testing
     ("Loop { s, me in Break() }", "takes no parameters, but has 2"),
     (#"Receive("a") { s, me, m in }"#, "Receive needs from:"),
     (#"Action("a", for: a, b, c, d, e) { s, a, b, c, d, e in }"#, "at most 4 after for:"),
+    (#"Action("a", each: 0..<n) { s, n in }"#, "cannot take each: here; write for:"),
+    (#"Action("a", 1...n) { s, n in }"#, "write for: before it"),
+    (#"On("a", Message.request, \.net) { s, x in }"#, "the key path must come before"),
+    (#"Model(Lock(), "a")"#, "the name must come before"),
+    (#"Model("a", Lock(), expects: .deadlocks)"#, "as in Model(…).expects(…)"),
   ]
 
   @Test(arguments: mistakes) func aMistakeGetsItsRepair(source: String, text: String) {
@@ -53,6 +58,11 @@ import Testing
     let fields = "var inbox = Node.Map(Inbox())\nvar logs: [[Int]]\n"
     let calls = [#"receiving: \.logs[0]"#, #"each: \.inbox[0]"#, #"each: \.logs[0]"#]
     #expect(calls.map { UnusableKeyPath.all(in: [fields + "Action(name, \($0)) { s, m in }"])[0].count } == [1, 1, 0])
+  }
+
+  @Test func aGuardNeedsNoNamesAndNoEffectInBraces() {
+    let separated = SeparatedClosures(#"Action("a", when: {$0.x > 1 }, then: bump)"#, actionsAt: [1])
+    #expect(separated.text == #"Action("a",when:{();return $0.x > 1 }, then: bump)"#)
   }
 
   @Test func separatingClosuresKeepsTheColumnsOfAGuard() {

@@ -62,8 +62,6 @@ package struct OpenSweepReport: Sendable {
   package var excluded: [Combination] = []
   /// The combinations that do not reach some `Sometimes` goal, although another one does.
   package var tooSmall: [Combination] = []
-  /// The violation that the model expects, if no combination has shown it.
-  package var missingViolation: String?
 
   package init(specification: String, model: String) {
     self.specification = specification
@@ -76,6 +74,7 @@ package struct OpenSweepReport: Sendable {
     let count = holdingCount == 1 ? "1 combination holds" : "\(grouped(holdingCount)) combinations hold"
     let end =
       switch ending {
+      case .timeout where holdingCount == 0: "start with smaller values, or allow more time"
       case .timeout: "no larger one fits into the time"
       case .exhausted: "no larger one is left to try"
       case .failure: "the sweep has stopped at the one below"
@@ -96,9 +95,7 @@ package struct OpenSweepReport: Sendable {
 
     lines += unfinished.map { "no verdict for \(Self.text($0.combination)): \($0.reason)" }
     lines += Self.list(tooSmall, "too small to reach every Sometimes goal")
-    lines += Self.list(excluded, "skipped, because an assumption is false")
-    return lines
-      + (missingViolation.map { [style.yellow("\(Report.Expectation.phrase(for: $0)), but it has not")] } ?? [])
+    return lines + Self.list(excluded, "skipped, because an assumption is false")
   }
 
   private static func text(_ combination: Combination) -> String {

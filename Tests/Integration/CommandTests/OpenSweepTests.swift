@@ -17,21 +17,30 @@ import Testing
         var most = 100
         var goal = 0
         var needsEven = false
+        var exactly = 0
+        var room = 100
+        var hangsAt = 100
 
-        struct State: Variables { var on = 0 }
+        struct State: Variables { var on = 0, queue = Queue<1, Bool>() }
 
         var assumptions: Assumptions { Assume("even") { !needsEven || switches % 2 == 0 } }
         var actions: Actions<State> {
-          Action("Turn on", for: 0..<switches) { s, n in s.on |= 1 << n }
+          Action("Turn on", for: 0..<switches) { s, n in
+            s.on |= 1 << n
+            if n >= room { s.queue.enqueue(true) }
+            while n >= hangsAt { s.on ^= 1 }
+          }
           Action("Crash", fault: .crash) { s in s.on & 1 == 1 && s.on & 1 << 40 == 0 } then: { s in s.on |= 1 << 40 }
         }
         var properties: Properties<State> {
           Always("few") { s in s.on.nonzeroBitCount <= most }
           Sometimes("enough") { s in s.on.nonzeroBitCount >= goal }
+          Sometimes("all") { s in exactly == 0 || exactly == switches }
         }
         static var models: Models {
           Model("small", Switches()).faults(.none).mayStopAnywhere()
           Model("large", Switches(switches: 30)).faults([.crash: 1]).mayStopAnywhere().nightly()
+          Model("buggy", Switches(most: 1)).faults(.none).mayStopAnywhere().expects(.violates("few"))
         }
       }
       """)
@@ -82,6 +91,26 @@ import Testing
 
     let never = try await run("-D switches=1... -D goal=9 --max-states 20")
     #expect(never.code == 12 && never.output.contains("never reached: \"enough\""), "\(never)")
+  }
+
+  @Test func aGoalThatASmallerCombinationReachesMustBeReached() async throws {
+    let outcome = try await run("-D switches=1... -D goal=3 -D exactly=1 --max-states 20")
+    #expect(outcome.code == 12 && outcome.output.contains("switches=2"), "\(outcome)")
+    #expect(!outcome.output.contains("switches=3"))
+  }
+
+  @Test func eachValueOfAListMustShowTheExpectedViolation() async throws {
+    #expect(try await run("--model buggy -D switches=1... -D most=1,2").code == 0)
+    let outcome = try await run("--model buggy -D switches=1... -D most=1,100 --max-states 20 --junit report.xml")
+    #expect(outcome.code == 20 && outcome.errors.contains("every combination that was checked holds"), "\(outcome)")
+    #expect(try workspace.contents(of: "report.xml").contains("errors=\"1\""))
+  }
+
+  @Test func aFullContainerEndsItsDirectionButAnEndlessLoopEndsTheSweep() async throws {
+    let full = try await run("-D switches=1... -D room=2")
+    #expect(full.code == 0 && full.output.contains("no verdict for switches=3: a queue of capacity 1"), "\(full)")
+    let endless = try await run("-D switches=1... -D hangsAt=1 --timeout 5s")
+    #expect(endless.code == 20 && endless.output.contains("was still running"), "\(endless)")
   }
 
   @Test func aStoppedSearchSuggestsASweepAndEstimatesTheRest() async throws {

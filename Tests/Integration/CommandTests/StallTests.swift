@@ -16,6 +16,7 @@ import Testing
         struct Ping: NetworkMessage { var from: Int, to: Int }
         struct State: Variables {
           var term = [0, 1], network = Network<2, Ping>(.unordered), inbox = Node.Map(Network<1, Ping>(.unordered))
+          var x = 0, y = 0, byte: UInt8 = 0
         }
         var actions: Actions<State> {
           \(actions)
@@ -40,6 +41,24 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains("3 distinct") && outcome.errors.isEmpty, "\(outcome)")
   }
 
+  @Test func aChoiceCanTakeItsTypeFromTheEffect() async throws {
+    try write(
+      "",
+      actions: """
+        Action("Set", for: 0..<3, 0..<3) { s, a, b in s.x + a < 10 && s.y != a + 1 } then: { s, a, b in s.byte = b }
+        """)
+    let outcome = try await workspace.run("slow.swift")
+    #expect(outcome.code == 0 && outcome.output.contains("3 distinct"), "\(outcome)")
+  }
+
+  @Test func aNumberIsNoCollectionAndATypeIsNoValue() async throws {
+    try write(
+      #"var nodes = 2; var other: Model { Model("other", Slow.self) }"#,
+      actions: #"Action("Set", for: nodes) { s, n in s.x < n } then: { s, n in s.x = n }"#)
+    let errors = try await workspace.run("slow.swift").errors
+    #expect(errors.contains("write 0..<nodes") && errors.contains("add () after the name"), "\(errors)")
+  }
+
   @Test func theTimeLimitCoversTheCompiler() async throws {
     let sum = "let x: Double = " + Array(repeating: "-(1 + n * 2)", count: 12).joined(separator: " + ")
     try write("func hard(_ n: Int) -> Double { \(sum); return x }", actions: #"Action("a") { s in }"#)
@@ -52,7 +71,7 @@ import Testing
   @Test func aKeyPathThroughAMapIsRefused() async throws {
     try write("", actions: #"Action("Get", receiving: \.inbox[0]) { s, m in }"#)
     let outcome = try await workspace.run("slow.swift")
-    #expect(outcome.code == 65 && outcome.errors.contains("slow.swift:9: give each network"), "\(outcome)")
+    #expect(outcome.code == 65 && outcome.errors.contains("slow.swift:10: give each network"), "\(outcome)")
   }
 
   @Test func argumentsInTheWrongOrderGetTheirHint() async throws {

@@ -203,7 +203,9 @@ private struct Repairs {
       var arguments = call.arguments
       arguments.remove(at: index)
       guard let label = argument.label, fit(arguments) else { continue }
-      return Repair(text: "\(call.name) cannot take \(label): here", token: argument.token, kind: .argumentCount)
+      let modifier = call.name == "Model" ? "; a modifier follows the call, as in Model(…).\(label)(…)" : ""
+      return Repair(
+        text: "\(call.name) cannot take \(label): here\(modifier)", token: argument.token, kind: .argumentCount)
     }
     return nil
   }

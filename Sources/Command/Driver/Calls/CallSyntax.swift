@@ -6,6 +6,9 @@ struct CallSyntax {
       case string, keyPath, type
       /// A member of the expected type, such as `.weak`.
       case member
+      case range
+      /// A call or a member of a named type, such as `Lock()` or `Message.request`.
+      case ofType(isCall: Bool)
       /// The count is nil for a closure that uses `$0`.
       case closure(parameters: Int?)
       case other
@@ -88,7 +91,10 @@ struct CallSyntax {
       case "\\": .keyPath
       case ".": .member
       case "{" where value.afterGroup.isEmpty: .closure(parameters: parameterCount(of: value.dropFirst().dropLast()))
-      default: value.suffix(2).map(\.text) == [".", "self"] ? .type : .other
+      case _ where value.suffix(2).map(\.text) == [".", "self"]: .type
+      case _ where value.outline.map(\.text).contains([".", "."]): .range
+      case "Self", "String": .other
+      default: first.text.first?.isUppercase == true ? .ofType(isCall: value.dropFirst().first?.text == "(") : .other
       }
     let label = words[words.startIndex].text
     return Argument(label: hasLabel && label != "_" ? label : nil, form: form, words: value)

@@ -31,19 +31,20 @@ struct SeparatedClosures {
     var removals: Set<Int> = []
     for call in CallSyntax.all(named: ["Action", "On"], in: [source])[0]
     where lines.contains(where: code.lines(of: call.tokens).contains) {
-      let closures = call.arguments.filter { $0.isClosure && $0.label != "each" }
-      for (position, closure) in closures.enumerated() {
+      for closure in call.arguments where closure.isClosure && closure.label != "each" {
         guard let start = Self.endOfParameters(closure.words), let brace = closure.words.last?.token,
           Self.isOneExpression(closure.words[start...].dropFirst().dropLast())
         else { continue }
 
-        if position == closures.count - 1 {
+        if closure.token == call.arguments.last?.token {
           insertions[code.tokens[brace].offset] = Self.afterEffect
         } else {
           let last = code.tokens[closure.words[start].token]
-          insertions[last.offset + last.text.utf8.count] = Self.beforeGuard
-          removals.formUnion(
-            Self.spareSpaces(before: closure.words[start].token, code, original).prefix(Self.beforeGuard.count))
+          let end = last.offset + last.text.utf8.count
+          let insertion = Self.beforeGuard + (original[end] <= UInt8(ascii: " ") ? "" : " ")
+          let spaces = Self.spareSpaces(before: closure.words[start].token, code, original).filter { $0 < end }
+          insertions[end] = insertion
+          removals.formUnion(spaces.prefix(insertion.count))
         }
       }
     }

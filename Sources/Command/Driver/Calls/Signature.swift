@@ -23,7 +23,9 @@ struct Signature {
       case .string: form == "string" || form == "any"
       case .member:
         ["member", "any"].contains(form) || !argument.isLiteral && (form == "plain" || parameterCount != nil)
-      case .other: form != "type" && !(argument.isLiteral && parameterCount != nil)
+      case .range: ["values", "any"].contains(form)
+      case .ofType(let isCall) where form == "path" || isCall && form == "string": false
+      case .ofType, .other: form != "type" && !(argument.isLiteral && parameterCount != nil)
       }
     }
 

@@ -4,13 +4,15 @@ import Synchronization
 
 /// The places in a file that are too much for the type checker under its limit. All builds of the file share them.
 final class SlowExpressions: Sendable {
-  /// The lines, by the name of their source.
-  private let found: Mutex<[String: Set<Int>]> = Mutex([:])
+  /// The lines, by the name of their source. Nil if the file only compiles as it is written.
+  private let found: Mutex<[String: Set<Int>]?> = Mutex([:])
   private let unlimited: Mutex<String?> = Mutex(nil)
 
-  func lines(in source: SourceFile) -> Set<Int> { found.withLock { $0[source.name] ?? [] } }
+  func lines(in source: SourceFile) -> Set<Int> { found.withLock { $0?[source.name] ?? [] } }
 
-  func add(line: Int, in source: SourceFile) { found.withLock { _ = $0[source.name, default: []].insert(line) } }
+  func add(line: Int, in source: SourceFile) { found.withLock { _ = $0?[source.name, default: []].insert(line) } }
+
+  func keepSourcesAsWritten() { found.withLock { $0 = nil } }
 
   /// The first place that has needed the type checker without its limit, such as `raft.swift:12`.
   var unlimitedPlace: String? {
@@ -42,6 +44,11 @@ extension SpecificationCompiler {
 
       for (source, line) in slowPlaces(in: result.errors) { file.slowExpressions.add(line: line, in: source) }
       if isOnlySlow(result.errors), separated(texts).map(\.text) != versions.map(\.text) { continue }
+      if versions.map(\.text) != texts, mayComeFromSeparation(result.errors) {
+        let asWritten = try await attempt(texts, [])
+        if asWritten.isSuccess { file.slowExpressions.keepSourcesAsWritten() }
+        return asWritten.isSuccess ? asWritten : result
+      }
       guard liftsLimit, noteSlowPlace(in: result.errors) else { return result }
       isLimited = false
     }
@@ -72,6 +79,12 @@ extension SpecificationCompiler {
   private func isOnlySlow(_ output: String) -> Bool {
     Diagnostics.isTooComplex(output)
       && Diagnostics.errors(in: output).allSatisfy { Diagnostics.isConsequence($0.message[...]) }
+  }
+
+  /// The type of a literal after `for:` can depend on how a closure uses its values. Unknown names have no such excuse.
+  private func mayComeFromSeparation(_ output: String) -> Bool {
+    let errors = Diagnostics.errors(in: output).map(\.message)
+    return !errors.isEmpty && !isOnlySlow(output) && !errors.contains { $0.contains(/^cannot find |has no member/) }
   }
 
   private func slowPlaces(in output: String) -> [(source: SourceFile, line: Int)] {

@@ -5,7 +5,7 @@ extension CompilerAdvice {
   static func adviceForGuess(_ error: CompilerMessage) -> Advice? {
     let checks: [(CompilerMessage) -> Advice?] = [
       returnInList, guessedName, missingName, leadsToLabel, fairnessAsMethod, processesAsCollection, handlerWithoutCase,
-      guessedNetworkMember, mapAsCollection, guessedProcess, unsupportedChoices,
+      guessedNetworkMember, mapAsCollection, guessedProcess, unsupportedChoices, numberAsCollection,
     ]
     return checks.lazy.compactMap { $0(error) }.first
   }
@@ -30,6 +30,21 @@ extension CompilerAdvice {
       hasEarlyExit
         ? "\(list) is a list, so put brackets around every returned value: return […]"
         : "\(list) is a list with one entry on each line; remove the word return", at: keyword)
+  }
+
+  private static func numberAsCollection(_ error: CompilerMessage) -> Advice? {
+    let code = error.code
+    // A string is not a token, so the action's name is not counted.
+    let value = error.index + 5
+    guard error.text.hasPrefix("no exact matches"), code[error.index] == "Action", code[value - 2] == "for",
+      [")", ","].contains(code[value + 1])
+    else { return nil }
+
+    let isNumber = code.tokens.indices.contains {
+      code[$0] == code[value] && (code[$0 + 2] == "Int" || code[$0 + 1] == "=" && Int(code[$0 + 2]) != nil)
+    }
+    guard isNumber || Int(code[value]) != nil else { return nil }
+    return Advice("for: takes a collection or a type, not a number; write 0..<\(code[value])", at: value)
   }
 
   // MARK: Names

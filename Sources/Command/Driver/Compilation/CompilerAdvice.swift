@@ -79,6 +79,8 @@ enum CompilerAdvice {
       """,
       /to expected argument type 'WritableKeyPath<.*Processes</:
         "Role takes a key path to the field of the state that holds its processes: Role(\\.writer) { … }",
+      /type '[\w.]+\.Type' cannot conform to 'Specification'/:
+        "a model takes a value of the specification, not its type; add () after the name",
       /overlapping accesses to 's'/:
         "`s` is read here while part of it is being modified; first copy the value that you need: let value = s.field",
       /cannot convert value of type '(?:Int|Double|Bounded<.*>)' to .* type 'Fraction'/:
@@ -130,7 +132,7 @@ enum CompilerAdvice {
         let index = code.index(line: errorLine, column: Int(column) ?? 0),
         case let mistake = mistakes[String(path)]?.last(where: { $0.call.tokens.contains(index) }),
         let advice = advice(for: CompilerMessage(text: text, code: code, index: index), mistake?.repair),
-        given.insert(advice.text).inserted
+        !given.contains(where: { $0.hasPrefix(advice.text + ";") }), given.insert(advice.text).inserted
       else { continue }
 
       let lineToChange = advice.index.map { code.line(of: $0) } ?? errorLine

@@ -57,7 +57,9 @@ extension SpecificationCompiler {
       let isSlow = limitsTypeChecker && noteSlowPlace(in: output)
       // Without a role, a limit that the file has exceeded is no sign of a mistake.
       let isOnlySlow = isSlow && !hasPrograms || !limitsTypeChecker && Diagnostics.isTooComplex(output)
-      let errors = isOnlySlow ? "" : try await errorsOfIsolatedStatements(main: main, isLimited: false)
+      // An unknown name is a mistake in any case, and makes the expression around it slow to check.
+      let hasUnknownName = output.contains("error: cannot find '")
+      let errors = isOnlySlow ? "" : try await errorsOfIsolatedStatements(main: main, isLimited: hasUnknownName)
       if !errors.isEmpty {
         diagnostics = errors
       } else if limitsTypeChecker, hasPrograms || isSlow {

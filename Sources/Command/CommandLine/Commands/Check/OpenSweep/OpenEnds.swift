@@ -73,11 +73,16 @@ struct OpenEnds: Sendable {
 }
 
 /// A combination of an open sweep.
-struct SweepPoint: Hashable, Sendable {
+struct SweepPoint: Hashable, Comparable, Sendable {
   /// Which combination of the closed ranges and lists it has.
   var variant: Int
   /// How far it is from the start of each open range.
   var steps: [Int]
+
+  /// The order of the report.
+  static func < (left: SweepPoint, right: SweepPoint) -> Bool {
+    ([left.variant] + left.steps).lexicographicallyPrecedes([right.variant] + right.steps)
+  }
 
   var isStart: Bool { steps.allSatisfy { $0 == 0 } }
 

@@ -19,6 +19,8 @@ final class OpenSweep {
   private var excluded: [(point: SweepPoint, error: CommandError)] = []
   /// The combinations that fail only because they do not reach a `Sometimes` goal. No smaller one has reached it.
   private var goalless: [(point: SweepPoint, result: Result)] = []
+  /// The first combination of each variant that shows the violation which the model expects.
+  private var expected: [(point: SweepPoint, result: Result)] = []
   private var unfinished: [(point: SweepPoint, reason: String, result: Result?)] = []
   /// The sizes that have been compiled, and the longest time that this has taken.
   private var compiledSizes: Set<[String]> = []
@@ -90,8 +92,8 @@ final class OpenSweep {
     ProgressLine.begin("\(model.name), \(title)", count: "\(holding.count) hold")
     CompilerWait.setLimit(end - .now, cancelling: .atLimit)
     unfinished.removeAll { $0.point == point }
+    let before = ContinuousClock.now
     do {
-      let before = ContinuousClock.now
       _ = try await check.runner.configure(model, values)
       if compiledSizes.insert(sizes(at: point, of: model)).inserted {
         compilationSeconds = max(compilationSeconds, (.now - before) / .seconds(1))
@@ -102,7 +104,7 @@ final class OpenSweep {
       plan.record(.excluded, of: point)
     } catch let error as CommandError where error.isOutOfTime || Interrupts.count > 0 {
       unfinished.append((point, error.isOutOfTime ? "the time ran out before its search began" : "interrupted", nil))
-      plan.record(.stopped(after: turn.seconds, secondsLeft: nil), of: point)
+      plan.record(.stopped(after: (.now - before) / .seconds(1), secondsLeft: nil), of: point)
     } catch let error as CommandError where error.status == .usage && !point.isStart {
       // The value does not fit its constant.
       unfinished.append((point, error.reason, nil))
@@ -128,18 +130,31 @@ final class OpenSweep {
       show(result, at: point, of: model)
       holding.append((point, result.checked.report))
       plan.record(.finished(search), of: point)
-    case (.violated, _) where report.onlyMissesGoals && !holding.contains(where: { point.isAtLeast($0.point) }):
+    case (.violated, _) where !report.expectation.expectsToHold && report.expectation.isMet,
+      (.specificationError, _) where !report.expectation.expectsToHold && report.expectation.isMet:
+      expected.append((point, result))
+      plan.record(.settled, of: point)
+    case (.violated, _) where report.onlyMissesGoals && isTooSmall(point, for: report.missedGoals):
       goalless.append((point, result))
       plan.record(.finished(search), of: point)
-    case (.inconclusive, .timeout), (.inconclusive, .interrupt):
+    case (.inconclusive, .timeout) where report.unfinished == nil, (.inconclusive, .interrupt):
       unfinished.append((point, "stopped after \(formatted(seconds: report.seconds))", result))
       plan.record(.stopped(after: report.seconds, secondsLeft: report.forecast?.secondsLeft), of: point)
     case (.inconclusive, .memory), (.inconclusive, .maxStates), (.inconclusive, .maxDepth):
       unfinished.append((point, report.reasonForNoVerdict, result))
       plan.record(.tooLarge, of: point)
+    case (.specificationError, _) where report.onlyExceedsCapacity && hasHoldingVariant(point):
+      unfinished.append((point, report.fault?.message ?? "", result))
+      plan.record(.tooLarge, of: point)
     default: return { [self] in show(result, at: point, of: model) }
     }
     return nil
+  }
+
+  /// Whether no smaller combination has reached any of these goals.
+  private func isTooSmall(_ point: SweepPoint, for goals: Set<String>) -> Bool {
+    !holding.contains { point.isAtLeast($0.point) }
+      && goalless.allSatisfy { !point.isAtLeast($0.point) || goals.isSubset(of: $0.result.checked.report.missedGoals) }
   }
 
   private func run(at point: SweepPoint, of model: ModelRunner.Model) -> PlannedRun {
@@ -158,33 +173,36 @@ final class OpenSweep {
       holding.contains { $0.point != point && $0.point.isAtLeast(point) }
     }
     // Of the combinations that miss a goal to the end, the largest is the most telling.
-    let missed = goalless.last { !isBelowHolding($0.point) && !hasHoldingVariant($0.point) }
+    let missed = goalless.last { !hasHoldingVariant($0.point) && !isSettled($0.point) }
     // A search can be stopped after it has met a violation, but before it has the path.
     let suspect = unfinished.first { $0.result?.checked.report.facts.networkSets?.suspicion != nil }
     let doubt = missed ?? suspect.flatMap { entry in entry.result.map { (point: entry.point, result: $0) } }
     let failure = failure ?? doubt.map { doubt in { [self] in show(doubt.result, at: doubt.point, of: model) } }
 
     var report = OpenSweepReport(specification: base.file.path, model: model.name)
+    let hasFailed = failure != nil || expected.count == ends.variantCount
     report.ending =
-      Interrupts.count > 0 ? .interrupt : failure != nil ? .failure : plan.hasCandidates ? .timeout : .exhausted
+      Interrupts.count > 0 ? .interrupt : hasFailed ? .failure : plan.hasCandidates ? .timeout : .exhausted
     report.seconds = (.now - start) / .seconds(1)
     report.holdingCount = holding.count
-    report.largest = holding.filter { !isBelowHolding($0.point) }.map { point, checked in
-      let steps = failure == nil ? plan.nextSteps(from: point) : []
+    let largest = holding.filter { !isBelowHolding($0.point) }
+    report.largest = largest.sorted { $0.point < $1.point }.map { point, checked in
+      let steps = failure == nil && !isSettled(point) ? plan.nextSteps(from: point) : []
       return .init(
         ends.combination(at: point), checked, nextSteps: steps.map { step(along: $0.axis, from: point, $0.seconds) })
     }
     report.unfinished = unfinished.map { .init(ends.combination(at: $0.point), reason: $0.reason) }
     report.excluded = excluded.map { ends.combination(at: $0.point) }
     report.tooSmall = goalless.filter { $0.point != missed?.point }.map { ends.combination(at: $0.point) }
-    if failure == nil, model.expectation != "holds", !holding.isEmpty { report.missingViolation = model.expectation }
     reporter.record(.endedOpenSweep(report))
 
+    for (point, result) in expected { show(result, at: point, of: model) }
     if let failure { return failure() }
     noteUncheckedVariants(of: model)
-    let reason: Ledger.Reason? = Interrupts.count > 0 ? .interrupted : report.missingViolation.map { _ in .stopped }
-    if let reason { reporter.entry.open(.task, "the sweep").close(as: .partlyChecked(reason)) }
+    if Interrupts.count > 0 { fail(model, at: nil, because: "interrupted") }
   }
+
+  private func isSettled(_ point: SweepPoint) -> Bool { expected.contains { $0.point.variant == point.variant } }
 
   private func hasHoldingVariant(_ point: SweepPoint) -> Bool { holding.contains { $0.point.variant == point.variant } }
 
@@ -192,26 +210,40 @@ final class OpenSweep {
     .init(name: ends.axes[axis].name, value: ends.axes[axis].start + point.steps[axis] + 1, seconds: seconds)
   }
 
-  /// A sweep passes only if, for each value of its closed ranges, some combination holds.
+  /// A sweep passes only if, for each value of its closed ranges, some combination does what the model expects.
   private func noteUncheckedVariants(of model: ModelRunner.Model) {
     for variant in 0..<ends.variantCount {
       let point = SweepPoint(variant: variant, steps: ends.axes.map { _ in 0 })
-      if hasHoldingVariant(point) { continue }
+      if isSettled(point) || hasHoldingVariant(point) && model.expectation == "holds" { continue }
 
-      if let (point, _, result) = unfinished.first(where: { $0.point.variant == variant }), let result {
+      if let largest = holding.last(where: { $0.point.variant == variant }) {
+        let phrase = Report.Expectation.phrase(for: model.expectation)
+        fail(model, at: largest.point, because: "\(phrase), but every combination that was checked holds")
+      } else if let (point, _, result) = unfinished.first(where: { $0.point.variant == variant }), let result {
         show(result, at: point, of: model)
-      } else if let (_, error) = excluded.first(where: { $0.point == point }) {
+      } else if let (_, error) = excluded.first(where: { $0.point == point }), !plan.hasCandidates(ofVariant: variant) {
         reporter.fail(error, run(at: point, of: model))
       } else {
-        let error = CommandError(
-          .inconclusive, "\(base.file.path): \(model.name): stopped before the first combination was checked")
-        reporter.fail(error, run(at: point, of: model))
+        fail(model, at: point, because: "stopped before the first combination was checked")
       }
     }
+  }
+
+  private func fail(_ model: ModelRunner.Model, at point: SweepPoint?, because reason: String) {
+    let error = CommandError(.inconclusive, "\(base.file.path): \(model.name): \(reason)")
+    reporter.fail(error, point.map { run(at: $0, of: model) })
   }
 }
 
 extension Report {
+  fileprivate var missedGoals: Set<String> {
+    Set(properties.filter { $0.kind == .sometimes && $0.verdict == .violated }.map(\.name))
+  }
+
+  fileprivate var onlyExceedsCapacity: Bool {
+    fault?.capacityError != nil && !properties.contains { $0.verdict == .violated }
+  }
+
   fileprivate var onlyMissesGoals: Bool {
     let violated = properties.filter { $0.verdict == .violated }
     return !expectation.isMet && !violated.isEmpty && violated.allSatisfy { $0.kind == .sometimes }

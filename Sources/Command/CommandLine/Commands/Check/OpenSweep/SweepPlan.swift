@@ -11,6 +11,8 @@ struct SweepPlan {
     case tooLarge
     /// An assumption is false. It may be true again for larger values.
     case excluded
+    /// The model has shown the violation that it expects, so its variant needs no larger combination.
+    case settled
   }
 
   struct Turn: Equatable {
@@ -39,7 +41,9 @@ struct SweepPlan {
   private var candidates: [Candidate]
   private var done: Set<SweepPoint> = []
   private var seen: Set<SweepPoint> = []
-  private var excludedInARow: Int = 0
+  /// The variants that have had a search.
+  private var searched: Set<Int> = []
+  private var excludedInARow: [Int: Int] = [:]
 
   /// - Parameter axes: For each open range, the most steps that it can take, and whether it is a limit of faults.
   init(variants: Int, axes: [(length: Int, isFault: Bool)]) {
@@ -52,9 +56,9 @@ struct SweepPlan {
   }
 
   /// Whether some combination could still be checked if there were time.
-  var hasCandidates: Bool {
-    !candidates.isEmpty && excludedInARow < Self.mostExcludedInARow && done.count < ConstantSetting.maxCombinations
-  }
+  var hasCandidates: Bool { !candidates.isEmpty && done.count < ConstantSetting.maxCombinations }
+
+  func hasCandidates(ofVariant variant: Int) -> Bool { candidates.contains { $0.point.variant == variant } }
 
   /// The starts of the ranges that have not been checked.
   var openStarts: [SweepPoint] { candidates.map(\.point).filter(\.isStart) }
@@ -63,10 +67,20 @@ struct SweepPlan {
   mutating func next(timeLeft: Double, compilation: (SweepPoint) -> Double) -> Turn? {
     guard hasCandidates, timeLeft > 0 else { return nil }
 
-    // The user has asked for the start of the ranges, whatever it costs.
-    let starts = candidates.filter { $0.point.isStart && $0.lastTurn == nil }
-    if let start = starts.first { return Turn(point: start.point, seconds: timeLeft / Double(starts.count)) }
+    // The user has asked for the first combination of each variant, whatever it costs.
+    let firsts = candidates.map(\.point).filter { !searched.contains($0.variant) }
+    if let first = firsts.first {
+      return Turn(point: first, seconds: timeLeft / Double(Set(firsts.map(\.variant)).count))
+    }
 
+    // A constant that adds no states can still change a property, so it gets the time that is left over.
+    let growing = candidates.filter { !addsNothing($0.point) }
+    return cheapest(of: growing, timeLeft, compilation) ?? cheapest(of: candidates, timeLeft, compilation)
+  }
+
+  private mutating func cheapest(of candidates: [Candidate], _ timeLeft: Double, _ compilation: (SweepPoint) -> Double)
+    -> Turn?
+  {
     let priced = candidates.map { candidate in
       (candidate: candidate, search: costs.seconds(for: candidate.point), rest: timeLeft - compilation(candidate.point))
     }.filter { $0.rest > Self.overhead + 1.5 * ($0.candidate.lastTurn ?? 0) }
@@ -86,6 +100,7 @@ struct SweepPlan {
 
   mutating func record(_ outcome: Outcome, of point: SweepPoint) {
     guard let index = candidates.firstIndex(where: { $0.point == point }) else { return }
+    if case .excluded = outcome {} else { searched.insert(point.variant) }
     switch outcome {
     case .stopped(let seconds, let secondsLeft):
       candidates[index].lastTurn = seconds
@@ -95,8 +110,10 @@ struct SweepPlan {
       return
     case .finished(let search):
       costs.finish(point, search)
-      excludedInARow = 0
-    case .excluded: excludedInARow += 1
+      excludedInARow[point.variant] = 0
+    case .excluded where excludedInARow[point.variant, default: 0] < Self.mostExcludedInARow:
+      excludedInARow[point.variant, default: 0] += 1
+    case .excluded, .settled: return candidates.removeAll { $0.point.variant == point.variant }
     }
 
     candidates.remove(at: index)
@@ -106,7 +123,8 @@ struct SweepPlan {
 
   private mutating func open(_ point: SweepPoint) {
     let neighbours = point.movedAxes.map { point.moved(along: $0, by: -1) }
-    guard !addsNothing(point), neighbours.allSatisfy({ done.contains($0) || addsNothing($0) }),
+    let hasUnusedFaults = point.movedAxes.contains { isFault[$0] && hasStoppedGrowing(point, along: $0) }
+    guard !hasUnusedFaults, neighbours.allSatisfy({ done.contains($0) || addsNothing($0) }),
       seen.insert(point).inserted
     else { return }
 
