@@ -74,8 +74,9 @@ import Testing
   }
 
   @Test func aConstantThatAddsNoStatesGetsTheTimeThatIsLeft() {
-    let run = Simulation(faults: [false, false], limit: 30) { 0.001 * pow(20, Double($0[0])) }
-    #expect(run.finished.contains([2, 3]) && run.finished.contains([0, 8]))
+    let run = Simulation(faults: [false, false], limit: 30) { 0.001 * pow(40, Double($0[0])) }
+    #expect(run.finished.prefix(12).contains([2, 3]))
+    #expect(Simulation(faults: [false], limit: 3) { _ in 0.001 }.finished.contains([20]))
   }
 
   @Test func aVariantWhoseStartIsExcludedDoesNotWait() throws {

@@ -95,7 +95,7 @@ import Testing
     struct Leases: Specification {
       var nodes = 3
       struct Node { var isLeader = false, lease: Int? = nil }
-      struct State { var node: [Node], client: String? }
+      struct State { var node: [Node], client: String? = nil }
       var initial: Initial<State> { State(node: (0..<nodes).map { Node(isLeader: $0 == 0) }) }
       var actions: Actions<State> {
         Action("Grant", for: 0..<nodes, 0..<nodes) { s, l, n in s.node[l].isLeader } then: { s, l, n in s.node[n].lease = l }
