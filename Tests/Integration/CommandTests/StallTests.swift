@@ -59,6 +59,19 @@ import Testing
     #expect(errors.contains("write 0..<nodes") && errors.contains("add () after the name"), "\(errors)")
   }
 
+  @Test func anExtraParameterDoesNotSwitchOffTheGuard() async throws {
+    try write(
+      "",
+      actions: """
+        Action("Value") { s in s.term.first } then: { s, term in s.x = term }
+        Action("Flag") { s -> Bool? in s.x > 0 ? true : nil } then: { s, flag in s.y = flag ? 1 : 0 }
+        Action("Up", for: Node.self) { s, n in s.x < 1 } then: { s, n, _ in s.x += 1 }
+        """)
+    let outcome = try await workspace.run("slow.swift")
+    #expect(outcome.code == 65 && outcome.errors.contains("slow.swift:12: the effect has one parameter more"))
+    #expect(outcome.errors.ranges(of: "error:").count == 1, "\(outcome)")
+  }
+
   @Test func theTimeLimitCoversTheCompiler() async throws {
     let sum = "let x: Double = " + Array(repeating: "-(1 + n * 2)", count: 12).joined(separator: " + ")
     try write("func hard(_ n: Int) -> Double { \(sum); return x }", actions: #"Action("a") { s in }"#)

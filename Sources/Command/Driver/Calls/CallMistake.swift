@@ -93,10 +93,10 @@ private struct Repairs {
         let all = zip(positions, call.arguments).filter {
           !$1.isFirstTrailing || [positions[early], positions[late]].contains($0)
         }
-        .map(\.0).sorted().map(name).filter { $0 != "the value" }.joined(separator: ", ")
+        .map(\.0).sorted().map(name).filter { $0 != "the value" }
+        let order = all.contains(name(positions[early])) ? "; the order is \(all.joined(separator: ", "))" : ""
         return Repair(
-          text:
-            "\(name(positions[late])) must come before \(name(positions[early])) in \(call.name); the order is \(all)",
+          text: "\(name(positions[late])) must come before \(name(positions[early])) in \(call.name)\(order)",
           token: arguments[late].token, kind: .order)
       }
     }

@@ -104,6 +104,20 @@ extension SpecificationCompiler {
 
   // MARK: Mistaken calls
 
+  /// Throws a `Rejection` if Swift would take a guard's condition for a value.
+  func refuseConditionsAsValues(_ diagnostics: inout String) async throws {
+    guard let probes = ConditionsAsValues.probes(for: file.sources.map(\.source)) else { return }
+    let output = try await runCompiler(frontendArguments(["-typecheck"]), on: probes, in: cache.workFolder()).errors
+    let errors = file.sources.flatMap { source in
+      ConditionsAsValues.lines(in: output, of: source.name).withoutRepetitions.map {
+        "\(source.path):\($0):1: error: \(ConditionsAsValues.message)"
+      }
+    }
+    guard !errors.isEmpty else { return }
+    diagnostics = errors.joined(separator: "\n")
+    throw rejection(diagnostics: diagnostics)
+  }
+
   /// Throws a `Rejection` for a mistake on which the compiler would crash, or might spend minutes.
   func refuseMistakenCalls(main: String, _ diagnostics: inout String) async throws {
     let texts = file.sources.map(\.source)

@@ -119,6 +119,9 @@ extension CompilerAdvice {
 
   private static func labelWithoutColon(_ error: CompilerMessage) -> Advice? {
     let label = error.code[error.index + 1]
+    if error.code[error.index] == "}", label == "{" {
+      return Advice("each closure after the first needs a label, such as then:, reply: or else:")
+    }
     guard error.code[error.index] == "}", error.code[error.index + 2] == "{",
       ["else", "then", "or", "reply", "timeout", "until", "listed"].contains(label)
     else { return nil }

@@ -20,6 +20,8 @@ enum CompilerAdvice {
     [
       /this guard is not followed by an effect/:
         needsEffect,
+      /this effect takes the guard's condition/:
+        ConditionsAsValues.advice,
       /this key path has a subscript/:
         "give each network or container a field of its own, or keep all messages in one network; to choose from the "
         + "entry of one identity, write for: Node.self, each: { s, n in s.inbox[n] }",

@@ -146,6 +146,7 @@ struct SpecificationCompiler: Sendable {
     async throws
   {
     try await refuseMistakenCalls(main: main, &diagnostics)
+    try await refuseConditionsAsValues(&diagnostics)
     let declarations = try await declarationsForBoundedNetworks(in: build)
     if build.kind == .flat {
       return try await compileFlat(build, declarations: declarations, in: work, &diagnostics)
