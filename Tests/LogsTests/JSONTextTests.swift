@@ -49,6 +49,13 @@ import Testing
     }
   }
 
+  @Test func hexadecimalIntegers() throws {
+    let record = LogRecord()
+    let text = #"["0x1f", "0X100000002", "0xffffffffffffffff", "0x10000000000000000", "0x", "0x-1"]"#
+    try record.read(Array(#"{"a": \#(text)}"#.utf8), file: "l.ndjson", line: 7)
+    #expect(try record.root["a"].elements.map { try? $0.integer } == [31, 1 << 32 + 2, -1, nil, nil, nil])
+  }
+
   @Test func wrongKinds() throws {
     let record = LogRecord()
     try record.read(

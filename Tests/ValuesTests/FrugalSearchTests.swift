@@ -45,6 +45,7 @@ import Testing
     for threshold in all where random.chance(0.6) {
       thresholds[keyPath: threshold] = .random(in: 1...3, using: &random)
     }
+    if random.chance(0.5) { thresholds.patience = .random(in: 0...2, using: &random) }
     return thresholds
   }
 

@@ -3,7 +3,9 @@ extension VerificationReport {
   package func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
     var lines = [headline(style), "  " + counts]
     lines += (fileLines + remarks).map { "  " + style.dim($0) }
-    if let rejection { lines += rejection.text(style, in: specification, withFile: logs.count > 1) }
+    if let rejection {
+      lines += rejection.text(style, in: specification, withFile: logs.count > 1, isCertain: verdict == .rejected)
+    }
     if let location = broken?.place ?? fault?.place, !location.text.isEmpty {
       lines += ["", "  \(style.dim("\(location.text(withFile: logs.count > 1)):")) \(location.text)"]
     }
@@ -120,7 +122,7 @@ extension VerificationReport.Rejection {
   /// The reason for the rejection as plain text, for programs that validate their own events at run time.
   package var explanation: String { text(.plain, in: "", withFile: false).dropFirst().joined(separator: "\n") }
 
-  package func text(_ style: Style, in specification: String, withFile: Bool) -> [String] {
+  package func text(_ style: Style, in specification: String, withFile: Bool, isCertain: Bool = true) -> [String] {
     var lines = ["", "  \(style.dim(withFile ? "\(place.file):\(place.line):" : "\(place.line):")) \(place.text)"]
     if let order {
       let share = "\(grouped(order.followed)) of \(grouped(order.total))"
@@ -160,18 +162,20 @@ extension VerificationReport.Rejection {
     }
 
     for hint in hints.prefix(4) { lines.append("  " + style.cyan(hint + ".")) }
-    if processes.count > 1 { lines += ["  The processes:"] + standings(style, in: specification).map { "    " + $0 } }
+    if processes.count > 1 {
+      lines += ["  The processes:"] + standings(style, in: specification, isCertain: isCertain).map { "    " + $0 }
+    }
     return lines
   }
 
-  private func standings(_ style: Style, in specification: String) -> [String] {
+  private func standings(_ style: Style, in specification: String, isCertain: Bool) -> [String] {
     let sorted = processes.filter { $0.standing != .finished } + processes.filter { $0.standing == .finished }
     let lines = sorted.prefix(20).map { process in
       let place = process.place?.text(withFile: true) ?? ""
       let name = process.name == process.place?.file ? "" : "\(process.name): "
       switch process.standing {
       case .finished: return "\(process.name): has no more lines"
-      case .blamed: return "\(name)\(place) is the rejected line"
+      case .blamed: return "\(name)\(place) \(isCertain ? "is the rejected line" : "does not fit here")"
       case .waits: return "\(name)\(place) waits for \(process.waitsFor?.text(withFile: true) ?? "another process")"
       case .stuck:
         let candidate = others.first { $0.place == process.place }?.candidates.first

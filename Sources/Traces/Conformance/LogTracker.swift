@@ -380,6 +380,14 @@ package final class LogTracker {
     return target
   }
 
+  /// The states after a line. Unlike `tryOut`, this returns nil if an error or a limit may have hidden one of them.
+  func allResults(of observation: Observation, from source: StateSet) -> StateSet? {
+    isTrial = true
+    defer { isTrial = false }
+    let target = StateSet(words: source.words)
+    return step(observation, from: source, into: target) == nil && lastError == nil ? target : nil
+  }
+
   /// The arguments for matching one log line from one state. A job is created for every state, so it avoids reference
   /// counting.
   private struct Job {

@@ -16,6 +16,8 @@ package struct VerificationThresholds: Sendable {
   /// How many events the search over several processes can backtrack. Older search nodes are fully expanded and then
   /// freed.
   package var window = 8_192
+  /// The number of states without progress after which a search has stalled; see `CutSearch`.
+  package var patience = 500
   /// The number of states without progress after which a search that has dropped old nodes starts again, and keeps them.
   package var haste = 20_000
   /// The number of states to spend on retrying skipped event orders before a log is rejected.

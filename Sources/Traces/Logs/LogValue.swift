@@ -173,7 +173,8 @@ public struct LogValue {
     }
   }
 
-  /// The value as an integer. Forms such as `"3"` and `3.0` are accepted too.
+  /// The value as an integer. Forms such as `"3"`, `3.0` and `0x1f` are accepted too. A hexadecimal number with its
+  /// 64th bit set is negative, as in Java.
   ///
   /// - Throws: `LogError` if the value is missing or is not a 64-bit integer.
   public var integer: Int {
@@ -181,7 +182,12 @@ public struct LogValue {
       let token = record.tokens[try existing()]
       if token.kind == .integer || token.kind == .string, let value = record.integer(token) { return value }
       if token.kind == .number || token.kind == .string {
-        let parts = record.string(token).split(separator: ".")
+        let text = record.string(token)
+        if text.hasPrefix("0x") || text.hasPrefix("0X"), text.dropFirst(2).allSatisfy(\.isHexDigit), text.count > 2 {
+          guard let bits = UInt64(text.dropFirst(2), radix: 16) else { throw error("\(shown) does not fit in 64 bits") }
+          return Int(truncatingIfNeeded: bits)
+        }
+        let parts = text.split(separator: ".")
         // Accept `1.0` but not `1.000`, in which the dot could be a thousands separator.
         if parts.count == 2, parts[1].count != 3, parts[1].allSatisfy({ $0 == "0" }), let value = Int(parts[0]) {
           return value

@@ -70,7 +70,9 @@ final class ProcessVerification {
     if pass.request.explains { pass.draft.graph = search.drawing() }
 
     isFollowing = false
-    do { if outcome == .stuck { try events.confirmRejection() } } catch is LogSource.Stopped { outcome = .stopped }
+    do {
+      if outcome == .stuck { try events.confirmRejection(relyingOnRepertoire: impasse?.isRuledOut == true) }
+    } catch is LogSource.Stopped { outcome = .stopped }
     noteOrder(of: events, isRejected: impasse != nil)
     if pass.request.countsCoverage { tracker.noteCoverageOfBehaviour() }
 
@@ -258,8 +260,11 @@ final class ProcessVerification {
   private func report(
     _ impasse: Impasse, _ search: CutSearch, _ outcome: CutSearch.Outcome, total: Int, path: [Int: LoggedEvent]
   ) -> VerificationReport {
-    pass.draft.ordering.isReduced = search.isReduced
-    if search.isReduced {
+    pass.draft.ordering.isReduced = search.isReduced && !impasse.isRuledOut
+    if impasse.isRuledOut, impasse.isConclusive {
+      let name = impasse.blamed.processName
+      pass.draft.notes.append("the earlier lines of \(name) rule out the rejected line, in any order of the others")
+    } else if search.isReduced {
       pass.draft.notes.append(
         "some event orders were skipped, because the events commuted in sample runs; pass --all-orders to try them")
     }
@@ -287,8 +292,13 @@ final class ProcessVerification {
       report = pass.stopped(reason)
       let order =
         skew == nil
-        ? "order the events by timestamps, vector clocks or messages" : "use a smaller skew if the clocks allow it"
+        ? "order the events by timestamps, vector clocks or messages"
+        : "log vector clocks or message ids, use a smaller skew if the clocks allow it"
       let option = outcome == .stopped ? "allow more time" : hasRoom ? "pass --all-orders" : "raise --max-states"
+      let open = search.processesInOpenOrder
+      if !open.isEmpty {
+        report.notes.append("the order of these processes was still open: \(open.prefix(8).joined(separator: ", "))")
+      }
       report.notes.append("to get a verdict, \(order), or \(option)")
       if case .breaks(let property, let event?) = impasse.cause {
         report.notes.append(
@@ -308,7 +318,8 @@ final class ProcessVerification {
       path[level].map { ($0.file, $0.line) } ?? ("", 0)
     }
     rejection.recent.removeAll { $0.line == 0 }
-    rejection.order = .init(followed: impasse.followed, total: total)
+    // The search for the best order ends as soon as a line is ruled out.
+    if !impasse.isRuledOut { rejection.order = .init(followed: impasse.followed, total: total) }
     if impasse.fitsWithoutTimes {
       rejection.hints.insert(
         "The log would fit with a larger skew: the clocks may be further apart than the mapping allows", at: 0)
@@ -350,7 +361,7 @@ final class ProcessVerification {
         } else {
           event.isSkipped ? .skipped : .fits
         }
-      let action = event.observation.alternatives.first?.first?.action.map { pass.follower.system.actions[$0].name }
+      let action = event.action.map { pass.follower.system.actions[$0].name }
       return .init(
         process: event.processName, place: event.place, title: level.flatMap { titles[$0] } ?? action, kind: kind,
         causes: causes)

@@ -50,7 +50,7 @@ import Testing
         #expect(counts["\(order) \(kind)", default: 0] > 0, "\(order) \(kind): \(counts)")
       }
     }
-    #expect(counts["reduced", default: 0] > 0 && counts["changed to depth", default: 0] > 0, "\(counts)")
+    for kind in ["reduced", "changed to depth", "ruled out"] { #expect(counts[kind, default: 0] > 0, "\(counts)") }
   }
 
   private static func tight(_ generator: inout SplitMix64) -> VerificationThresholds {
@@ -70,6 +70,7 @@ import Testing
     for threshold in frugal where generator.chance(0.5) {
       thresholds[keyPath: threshold] = Int.random(in: 1...3, using: &generator)
     }
+    if generator.chance(0.6) { thresholds.patience = Int.random(in: 0...2, using: &generator) }
     return thresholds
   }
 
@@ -108,6 +109,7 @@ import Testing
       rawValue: "\(label): \(report.verdict), \(oracle.mostWhole) and \(oracle.most) of \(oracle.count)")
 
     counts["\(log.isTotal ? "total" : "partial") \(report.verdict.rawValue)", default: 0] += 1
+    if report.notes.contains(where: { $0.contains("rule out") }) { counts["ruled out", default: 0] += 1 }
     if report.ordering.isReduced { counts["reduced", default: 0] += 1 }
     if log.isTotal, request.strategy == .automatic, report.strategy == "depth" {
       counts["changed to depth", default: 0] += 1

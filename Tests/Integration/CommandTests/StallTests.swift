@@ -65,7 +65,7 @@ import Testing
       actions: """
         Action("Value") { s in s.term.first } then: { s, term in s.x = term }
         Action("Flag") { s -> Bool? in s.x > 0 ? true : nil } then: { s, flag in s.y = flag ? 1 : 0 }
-        Action("Up", for: Node.self) { s, n in s.x < 1 } then: { s, n, _ in s.x += 1 }
+        Action("Up", for: Node.self) { s, n in s.x < 1 } then: { s, n, _ in s.x = 1 }
         """)
     let outcome = try await workspace.run("slow.swift")
     #expect(outcome.code == 65 && outcome.errors.contains("slow.swift:12: the effect has one parameter more"))

@@ -40,8 +40,11 @@ enum ConditionsAsValues {
 
   /// The token of the effect's last parameter, if only a value from the guard can explain it.
   private static func parameterInDoubt(in call: CallSyntax) -> Int? {
-    let fitting = (Signature.all[call.name] ?? []).filter {
-      $0.matches(call.arguments).contains(where: \.miscountedClosures.isEmpty)
+    let fitting = (Signature.all[call.name] ?? []).filter { signature in
+      signature.matches(call.arguments).contains { match in
+        // Swift could also take the guard for `each:`, but not if it is a condition.
+        match.miscountedClosures.isEmpty && !match.contains { $0.isFirstTrailing && $1.label == "each" }
+      }
     }
     func head(_ argument: CallSyntax.Argument?) -> ArraySlice<SourceWord> {
       argument?.words.prefix { $0.text != "in" } ?? []

@@ -65,6 +65,7 @@ package final class ConcurrentEvents {
   private var numbers: [String: Int] = [:]
   @exclusivity(unchecked) private var sources: [Source]
   @exclusivity(unchecked) private(set) var messages = MessageTable()
+  @exclusivity(unchecked) private(set) var repertoire: Repertoire = Repertoire()
   private let lookahead: Int
   private let dependsOnOrder: () -> Bool
 
@@ -168,6 +169,7 @@ package final class ConcurrentEvents {
     }
 
     if !event.isSkipped { process.hasSteps = true }
+    repertoire.note(event)
     event.index = process.count
     event.number = count
     event.position = sources[source].count
@@ -308,9 +310,11 @@ package final class ConcurrentEvents {
 
   /// Reads the rest of the logs without keeping the events. This confirms a rejection, which is valid only if no unread
   /// line could have let the search continue.
-  package func confirmRejection() throws {
+  package func confirmRejection(relyingOnRepertoire: Bool) throws {
     keepsEvents = false
+    let known = repertoire.entries?.count
     for source in sources.indices { try read(source, upTo: .max) }
+    if relyingOnRepertoire, repertoire.entries?.count != known { throw NeedsWholeLog() }
     if hasMissedOrders || messages.wasWaitedForInVain || isInterleaved && dependsOnOrder() { throw NeedsWholeLog() }
   }
 

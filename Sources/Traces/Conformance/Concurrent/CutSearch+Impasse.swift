@@ -28,6 +28,8 @@ package struct Impasse {
   package var followed: Int
   /// Whether the search has ruled out every event order, apart from reorderings of events that appeared to commute.
   package var isConclusive: Bool
+  /// Whether `LoneProcess` has shown that the blamed event fits no order.
+  package var isRuledOut: Bool = false
 }
 
 extension CutSearch {
@@ -43,7 +45,7 @@ extension CutSearch {
     }
     let stuck = events.next(at: cut).filter { !fits($0, evenIfBroken: false) }
     // If the search gave up early, some events may still match here, and then no event can be blamed.
-    guard let first = stuck.first, stuck.count == events.next(at: cut).count else { return nil }
+    guard let first = stuck.first, ruledOut != nil || stuck.count == events.next(at: cut).count else { return nil }
 
     let others = (max(lowest, deepest - 500)...deepest).map { Array(level($0).nodes.state(0).prefix(stateWords)) }
     let hopeless = stuck.filter { trials.fitsNowhere($0, in: last[node], others: others) }
@@ -53,6 +55,12 @@ extension CutSearch {
 
     var goal = cut
     for event in stuck { goal[event.process] += 1 }
+    if let ruledOut {
+      impasse.isConclusive = true
+      impasse.isRuledOut = true
+      blame(among: [ruledOut], preferring: [], at: cut, goal: goal, &impasse)
+      return impasse
+    }
     if try halt == nil && followBroken(to: goal), let found, let (event, number) = level(found.level).breaks[found.node]
     {
       let note = level(found.level).nodes.note(found.node)

@@ -12,6 +12,10 @@ import DistCheckSystem
 /// If an event commutes with all events that can come before it, one order is enough (see `CommutationTrials`). Before
 /// the search gives up, it spends a limited amount of work on the orders that it skipped for that reason.
 ///
+/// If the search *stalls*, it asks `LoneProcess` whether the log is invalid. Otherwise it starts over from its oldest
+/// level, with four times the patience. It chooses the events in turn by `DemandOrder` and by their times, so that
+/// neither way can delay the other much.
+///
 /// A step on Swift's collections costs about thirty times as much as one on bounded types, so such a search is *frugal*.
 /// It puts hidden steps off (see `HiddenClosure`), trusts pairs of events that have often commuted (see `PairRecord`),
 /// and stops retrying skipped orders early if they lead to nothing new.
@@ -50,6 +54,8 @@ package final class CutSearch {
   let tracker: LogTracker
   let events: ConcurrentEvents
   let trials: CommutationTrials
+  private let demand: DemandOrder
+  private let loneProcess: LoneProcess
   private let thresholds: VerificationThresholds
   private let isBreadthFirst: Bool
   private let usesTrials: Bool
@@ -83,6 +89,14 @@ package final class CutSearch {
   @exclusivity(unchecked) private var added = (all: 0, settling: 0, atProgress: 0)
   /// The node count (`added.all`) at which the search began to retry the event orders that were skipped. Nil until then.
   @exclusivity(unchecked) private var confirmationStart: Int?
+
+  /// Whether the search has stalled since the last increase of `deepest`.
+  @exclusivity(unchecked) private var hasStalled = false
+  @exclusivity(unchecked) private var reordered: Set<Int> = []
+  @exclusivity(unchecked) private var restarts = 0
+  private static var maxRestarts: Int { 4 }
+  /// An event that fits no order. It ends the search.
+  private(set) var ruledOut: LoggedEvent?
 
   /// Whether some event orders were skipped, because the events commuted when they were tested.
   @exclusivity(unchecked) package private(set) var isReduced = false
@@ -119,6 +133,8 @@ package final class CutSearch {
     self.isHasty = isHasty
     isFrugal = usesTrials && !isBreadthFirst && thresholds.isFrugal ?? tracker.system.hasPooledValues
     trials = CommutationTrials(tracker, events, thresholds, isFrugal: isFrugal)
+    demand = DemandOrder(tracker, events)
+    loneProcess = LoneProcess(tracker, events)
     if isFrugal, tracker.options.hidden.limit > 0 { trials.hiddenSteps = HiddenClosure(tracker) }
     stateWords = tracker.system.layout.words
     cutWords = events.capacity / 2 + 1
@@ -149,6 +165,10 @@ package final class CutSearch {
   package func run() throws -> Outcome {
     let outcome = try search()
     let hasFailed = outcome == .stuck || outcome == .tooMany
+    if hasFailed, isTruncated, goal == nil, ruledOut == nil {
+      ruledOut = loneProcess.firstRuledOut(among: furthestEvents)
+    }
+    if ruledOut != nil { return .stuck }
     return hasFailed && (isHasty && isTruncated || needsCoveredNodes) ? .needsCare : outcome
   }
 
@@ -162,6 +182,13 @@ package final class CutSearch {
       if let halt { return halt }
       if tracker.history.isFull { tracker.collectHistory(keeping: [tracker.current] + levels[offset...].map(\.nodes)) }
       if tracker.sweeper?.isDue == true, goal == nil { sweep() }
+      if !hasStalled, goal == nil, !isBreadthFirst, added.all - added.atProgress > thresholds.patience << (2 * restarts)
+      {
+        hasStalled = true
+        ruledOut = loneProcess.firstRuledOut(among: furthestEvents)
+        if ruledOut != nil { return .stuck }
+        if confirmationStart == nil, restarts < Self.maxRestarts { startOver() }
+      }
       if isHasty, isTruncated, added.all - added.atProgress > thresholds.haste { return .needsCare }
 
       let confirmation = isFrugal && !isSurprised ? thresholds.frugalConfirmation : thresholds.confirmation
@@ -186,6 +213,36 @@ package final class CutSearch {
       }
     }
     return .accepted
+  }
+
+  /// The events that could come next in the longest order so far.
+  private var furthestEvents: [LoggedEvent] {
+    let nodes = level(deepest).nodes
+    return (0..<nodes.count).first { !nodes.note($0).isBroken }.map { events.next(at: cut(of: nodes[$0])) } ?? []
+  }
+
+  /// The processes whose events the search has tried in more than one order.
+  package var processesInOpenOrder: [String] { reordered.sorted().map { events.processes[$0].name } }
+
+  /// Forgets all levels but the oldest, whose nodes lead to them, and expands those nodes again.
+  private func startOver() {
+    demand.learn(from: furthestEvents)
+    restarts += 1
+    levels.removeLast(highest - lowest)
+    let first = level(lowest)
+    first.open = []
+    first.deferred = first.covered
+    nodeCount = first.nodes.count
+    openCount = 0
+    deepest = lowest
+    topOpen = lowest
+    topDeferred = lowest
+    added.atProgress = added.all
+    hasStalled = false
+    let covered = Set(first.covered)
+    for node in 0..<Int32(first.nodes.count) where !first.nodes.note(Int(node)).isBroken && !covered.contains(node) {
+      open(Task(node: node), at: lowest)
+    }
   }
 
   /// Does one unit of work on the oldest search level: expands one of its remaining nodes, or frees the level if none
@@ -225,9 +282,10 @@ package final class CutSearch {
   }
 
   private func sweep() {
-    var states = Array(trials.samples.joined())
+    var states = Array(trials.samples.joined()) + loneProcess.initialStates.allWords
     for level in levels[offset...] { states += level.nodes.allWords }
-    tracker.sweep(keeping: states, events.processes.flatMap { $0.events.map(\.observation) })
+    let lines = events.processes.flatMap { $0.events.map(\.observation) }
+    tracker.sweep(keeping: states, lines + (events.repertoire.entries ?? []).map(\.observation))
   }
 
   private func releaseEvents(before level: Level) {
@@ -268,7 +326,10 @@ package final class CutSearch {
     events.next(at: cut, into: &candidates)
     // The remaining events all block each other. Read the whole log before reporting that as an error.
     if candidates.isEmpty, number < events.count { throw NeedsWholeLog() }
-    guard task.first >= 0 else { return try takeFirst(from: node, at: number) }
+    guard task.first >= 0 else {
+      if restarts % 2 == 1, !isSettling { demand.arrange(&candidates, in: state, at: cut) }
+      return try takeFirst(from: node, at: number)
+    }
 
     let others = candidates.filter { $0.process != task.first }
     let isBroken = level.nodes.note(node).isBroken
@@ -281,7 +342,9 @@ package final class CutSearch {
         return postpone(node, at: number)
       }
     }
-    for event in others { try take(event, from: node, at: number) }
+    for event in others where try take(event, from: node, at: number) {
+      reordered.formUnion([event.process, Int(task.first)])
+    }
   }
 
   private func takeFirst(from node: Int, at number: Int) throws {
@@ -403,6 +466,7 @@ package final class CutSearch {
     if number > deepest {
       deepest = number
       added.atProgress = added.all
+      hasStalled = false
       confirmationStart = nil
     }
     if number == events.count && events.isComplete { found = (number, node) }

@@ -52,7 +52,7 @@ final class HiddenClosure {
 
   /// Whether an event is found to have a result after many hidden steps that they cannot lead to afterwards.
   func isSensitive(_ event: LoggedEvent, in state: UnsafePointer<UInt64>) -> Bool {
-    let action = event.observation.alternatives.first?.first?.action
+    let action = event.action
     let count = occasions[action, default: 0]
     guard count < Self.firstTests || count % Self.interval == 0 else {
       occasions[action] = count + 1

@@ -53,6 +53,9 @@ package final class LoggedEvent {
   /// Events with lower values are tried first.
   var rank: Double { isSkipped ? -.infinity : time ?? Double(position) }
 
+  /// The first action that the line names.
+  package var action: Int? { observation.alternatives.first?.first?.action }
+
   var followsGap: Bool { tick > previousTick && tick - 1 > previousTick }
 
   func error(_ reason: String) -> ImpossibleOrder { ImpossibleOrder(reason: reason, file: file, line: line) }

@@ -28,7 +28,7 @@ struct PreparedFile {
     // An open sweep compiles each size when it gets there.
     guard job.openEnds == nil else {
       early = nil
-      work = Task {}
+      work = Task(executorPreference: .largeStacks) {}
       return
     }
     guard triesUnoptimized else {
