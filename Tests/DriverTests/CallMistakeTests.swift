@@ -60,6 +60,12 @@ import Testing
     #expect(calls.map { UnusableKeyPath.all(in: [fields + "Action(name, \($0)) { s, m in }"])[0].count } == [1, 1, 0])
   }
 
+  @Test func laterActionsOverRangesAreSeparatedToo() {
+    let source = ["0..<2", "xs", "0...n", "xs"].map { "Action(a, for: \($0)) { s, n in s.x = n }" }
+    let lines = SeparatedClosures(source.joined(separator: "\n"), actionsAt: [2]).text.split(separator: "\n")
+    #expect(lines.map { $0.hasSuffix(";()}") } == [false, true, true, false])
+  }
+
   @Test func aGuardNeedsNoNamesAndNoEffectInBraces() {
     let separated = SeparatedClosures(#"Action("a", when: {$0.x > 1 }, then: bump)"#, actionsAt: [1])
     #expect(separated.text == #"Action("a",when:{();return $0.x > 1 }, then: bump)"#)

@@ -174,7 +174,10 @@ import Testing
     arguments: Scale.first(
       2,
       of: [
-        ("{ me in me.coin }", "{ s, me in me.coin }", "14: an unnamed condition can read only the locals"),
+        (
+          "{ me in me.coin }", "{ s, me in me.coin }",
+          "14: this closure of If takes 1 parameter, but has 2; an unnamed condition can read only the locals"
+        ),
         (
           "struct Locals: Variables", "struct Locals",
           "5: Locals must conform to Variables; write struct Locals: Variables"

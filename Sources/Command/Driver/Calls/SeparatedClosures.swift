@@ -5,7 +5,7 @@
 /// with two statements waits for those types, so each gets an empty statement.
 ///
 /// The library's declarations cannot do this. A result builder would, but it cannot accept every effect. Besides, the
-/// meaning of a file can depend on the joint inference, so it is changed only for actions that need it.
+/// meaning of a file can depend on the joint inference, so it is changed only in a file that needs it.
 ///
 /// Every line keeps its number. A guard also keeps its columns, by which `--why-not` finds its conditions: the text
 /// before it gives up as many spaces as it gains characters.
@@ -17,7 +17,7 @@ struct SeparatedClosures {
   /// The changed lines, each with its original.
   private let changes: [(line: Substring, original: Substring)]
 
-  /// - Parameter lines: Any line of each action that is to be changed.
+  /// - Parameter lines: Any line of each slow action. Later actions that choose from a range are changed too.
   init(_ source: String, actionsAt lines: Set<Int>) {
     guard !lines.isEmpty else {
       text = source
@@ -29,8 +29,14 @@ struct SeparatedClosures {
     let original: [UInt8] = Array(source.utf8)
     var insertions: [Int: String] = [:]
     var removals: Set<Int> = []
-    for call in CallSyntax.all(named: ["Action", "On"], in: [source])[0]
-    where lines.contains(where: code.lines(of: call.tokens).contains) {
+    func isChanged(_ call: CallSyntax) -> Bool {
+      let own = code.lines(of: call.tokens)
+      // The compiler stops at the first slow action, so finding the others one by one would take a run for each.
+      let mayBeSlow = call.arguments.contains { $0.form == .range } && lines.contains { $0 < own.lowerBound }
+      return mayBeSlow || lines.contains(where: own.contains)
+    }
+
+    for call in CallSyntax.all(named: ["Action", "On"], in: [source])[0] where isChanged(call) {
       for closure in call.arguments where closure.isClosure && closure.label != "each" {
         guard let start = Self.endOfParameters(closure.words), let brace = closure.words.last?.token,
           Self.isOneExpression(closure.words[start...].dropFirst().dropLast())

@@ -56,7 +56,7 @@ extension CheckCommand {
   }
 
   private func requireOne(of files: [SpecificationFile], in path: String) throws(CommandError) {
-    let sweep: String? = (try? openEnds()).map { _ in "an open range" }
+    let sweep: String? = openEnds.map { _ in "an open range" }
     guard files.count > 1, let option = settings[.checkpoint, .model, .constants, .replay, .distributed] ?? sweep
     else { return }
     throw CommandError(.usage, "\(option): \(path) contains \(files.count) specifications; name one of them")

@@ -29,7 +29,7 @@ extension CheckCommand {
     let collector = RunRecorder(ledger: ledger)
     let shards =
       json.isSet ? shard.value.map { ShardRecorder($0, shardedJob, ledger: ledger) { Terminal.print($0) } } : nil
-    let wantsDetails = settings.with(.detailed).contains(where: \.isGiven) || (try? openEnds()) != nil
+    let wantsDetails = settings.with(.detailed).contains(where: \.isGiven) || openEnds != nil
     let summarized = wantsDetails ? nil : files.map(\.entry.name)
     let printers =
       shards.map { [$0] }

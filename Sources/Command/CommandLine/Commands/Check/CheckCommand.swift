@@ -355,8 +355,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if checkpointEvery != nil && checkpoint == nil { throw ValidationError("--checkpoint-every needs --checkpoint") }
     if continues && checkpoint == nil { throw ValidationError("--continue needs --checkpoint") }
 
-    // A range that cannot be read is reported when the check begins.
-    if (try? openEnds()) != nil {
+    if openEnds != nil {
       if let other = settings[.shard, .checkpoint, .distributed, .replay, .list, .whyNot, .explainGuards, .fewestFaults]
       {
         throw ValidationError("\(other) and an open range cannot be used together")
@@ -373,10 +372,11 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     }
   }
 
-  /// Nil unless the command line has a range without an end.
-  func openEnds() throws(CommandError) -> OpenEnds? {
-    guard (constants.settings + [environment.faults ?? ""]).contains(where: { $0.contains("...") }) else { return nil }
-    return try OpenEnds(ConstantSetting.all(constants.settings, allowsOpenEnds: true), faults: environment.faults)
+  /// Nil unless the command line has a range without an end. A constant that cannot be read is reported with its file.
+  var openEnds: OpenEnds? {
+    (try? ConstantSetting.all(constants.settings, allowsOpenEnds: true)).flatMap {
+      OpenEnds($0, faults: environment.faults)
+    }
   }
 
   /// The search options for the engine. The command line that a checkpoint stores is added separately.

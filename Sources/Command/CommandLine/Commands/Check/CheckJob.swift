@@ -82,7 +82,7 @@ struct CheckJob: Sendable {
     modelNames = command.models.names
     includesNightly = command.nightly
     constants = command.constants.settings
-    openEnds = try command.openEnds()
+    openEnds = command.openEnds
     companions = command.compilation.companions
     faults = command.environment.faults
     start = command.start.name
