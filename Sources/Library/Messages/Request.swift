@@ -112,14 +112,14 @@ package struct Request: ReflectedCodable, Sendable {
   }
 
   package struct Explaining: ReflectedCodable, Sendable {
-    /// The file with the LLVM IR of the specification.
-    package var code: String
+    /// The file with the LLVM IR of the specification; nil if the program has marked conditions.
+    package var code: String?
     /// The action or the property; nil for the guards of all actions.
     package var name: String?
     /// The execution whose last state is explained; nil for all reached states.
     package var token: String?
 
-    package init(code: String, name: String?, token: String?) {
+    package init(code: String?, name: String?, token: String?) {
       self.code = code
       self.name = name
       self.token = token

@@ -62,6 +62,7 @@ extension VerificationReport.Candidate {
       "step": .string(step), "line": JSON(line), "reason": .string(reason),
       "field": JSON(field), "log": JSON(logged), "spec": JSON(specified), "states": .integer(states),
       "condition": JSON(condition), "values": values.json, "details": details.json,
+      "changes": .array(changesOfValues.map { .object(["path": .string($0.path), "by": $0.step.json]) }),
     ])
   }
 }

@@ -128,6 +128,9 @@ extension VerificationReport.Rejection {
       let share = "\(grouped(order.followed)) of \(grouped(order.total))"
       lines.append("  The best order explains \(share) events, and this event could come next.")
     }
+    func name(_ step: VerificationReport.Step) -> String {
+      withFile ? "\(step.file):\(step.line)" : "line \(step.line)"
+    }
     if let actor { lines.append("  This is a step of \(actor).") }
 
     lines.append(
@@ -138,11 +141,7 @@ extension VerificationReport.Rejection {
       let some = candidate.states < states ? style.dim(" [in \(grouped(candidate.states)) of them]") : ""
       lines.append("    " + candidate.text(style, in: specification) + some)
       lines += candidate.details.dropFirst().map { "      " + $0 }
-      if let condition = candidate.condition {
-        let values =
-          candidate.values.isEmpty ? "" : " with " + candidate.values.prefix(6).map(cut).joined(separator: ", ")
-        lines.append("      \(cut(condition)) is false\(values)")
-      }
+      lines += candidate.guardLines(naming: name).map { "      " + $0 }
     }
     if isCut { lines.append("    …") }
 
@@ -155,10 +154,7 @@ extension VerificationReport.Rejection {
 
     if !recent.isEmpty {
       lines.append(actor == nil ? "  The last steps:" : "  The last steps of \(actor!):")
-      for step in recent {
-        let line = withFile ? "\(step.file):\(step.line)" : "line \(step.line)"
-        lines.append("    \(step.isHidden ? "before " : "")\(line): \(cut(step.step))")
-      }
+      lines += recent.map { "    \($0.isHidden ? "before " : "")\(name($0)): \(cut($0.step))" }
     }
 
     for hint in hints.prefix(4) { lines.append("  " + style.cyan(hint + ".")) }
@@ -188,6 +184,17 @@ extension VerificationReport.Rejection {
 }
 
 extension VerificationReport.Candidate {
+  /// The condition that is false, the values that it has read, and the steps that have last changed them.
+  package func guardLines(naming name: (VerificationReport.Step) -> String) -> [String] {
+    guard let condition else { return [] }
+    let read = values.isEmpty ? "" : " with " + values.prefix(6).map(cut).joined(separator: ", ")
+    return ["\(cut(condition)) is false\(read)"]
+      + changesOfValues.prefix(6).map { change in
+        let place = "\(change.step.isHidden ? "before" : "at") \(name(change.step))"
+        return "\(change.path) was last changed \(place), by \(cut(change.step.step))"
+      }
+  }
+
   fileprivate func text(_ style: Style, in specification: String) -> String {
     let name = style.bold(cut(step))
     let location = specification.isEmpty ? "" : line.map { style.dim(" (\(companion ?? specification):\($0))") } ?? ""

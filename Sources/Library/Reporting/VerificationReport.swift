@@ -189,6 +189,8 @@ package struct VerificationReport: Codable, Equatable, Sendable {
     /// that the condition read.
     package var condition: String?
     package var values: [String] = []
+    /// The steps that have last changed some parts of the state. Only `changesOfValues` is shown.
+    var changes: [Change] = []
     /// If the step has no instance, sentences that say which of its arguments is to blame.
     package var details: [String] = []
     package var instance: Instance?
@@ -208,6 +210,13 @@ package struct VerificationReport: Codable, Equatable, Sendable {
       self.logged = logged
       self.specified = specified
     }
+
+    var changesOfValues: [Change] { values.compactMap { value in changes.first { value.hasPrefix("\($0.path): ") } } }
+  }
+
+  struct Change: ReflectedCodable, Equatable, Sendable {
+    var path: String
+    var step: Step
   }
 
   package struct Step: ReflectedCodable, Equatable, Sendable {
@@ -258,6 +267,10 @@ extension VerificationReport.Rejection {
     self.place = place
     self.actor = actor
     states = rejection.stateCount
+    func located(_ step: Rejection.Step) -> VerificationReport.Step {
+      let location = step.file.map { (file: $0, line: step.line) } ?? placeOfLine(step.line)
+      return .init(file: location.file, line: location.line, step: step.title, isHidden: step.isHidden)
+    }
 
     candidates = rejection.candidates.map { candidate in
       var result = VerificationReport.Candidate(
@@ -276,6 +289,9 @@ extension VerificationReport.Rejection {
       }
       result.states = candidate.states
       result.details = candidate.details
+      result.condition = candidate.condition
+      result.values = candidate.values
+      result.changes = candidate.changes.map { .init(path: $0.path, step: located($0.step)) }
       result.fileName = candidate.location?.file.split(separator: "/").last.map(String.init)
       return result
     }
@@ -283,11 +299,7 @@ extension VerificationReport.Rejection {
     isCut = rejection.isCut
     allowed = rejection.allowed
     furtherAllowed = rejection.furtherAllowed
-    recent = rejection.recent.map { step in
-      let location = placeOfLine(step.line)
-      return VerificationReport.Step(
-        file: location.file, line: location.line, step: step.title, isHidden: step.isHidden)
-    }
+    recent = rejection.recent.map(located)
     self.hints = hints.map(\.description)
   }
 }

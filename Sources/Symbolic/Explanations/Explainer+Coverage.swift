@@ -77,7 +77,7 @@ extension Explainer {
         // If there are many instances, try only some, and different ones in each state.
         let distance = max(1, count / 32)
         for ordinal in stride(from: number % distance, to: count, by: distance) {
-          let (isEnabled, conditions) = try self.conditions(of: action, ordinal, in: words)
+          let (isEnabled, conditions) = try conjuncts(of: action, ordinal, in: words)
           if !hasFailed { tally.add(conditions, isEnabled: isEnabled) }
         }
       }

@@ -2,8 +2,8 @@ import DistCheckFormulas
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Explains why an action is not enabled, or a property is false, in terms of the conditions in the source.
-package final class Explainer {
+/// Explains why an action is not enabled, or a property is false, by interpreting its compiled code.
+package final class Explainer: GuardReader {
   /// A condition that was false.
   package struct Reason {
     package var line: Int
@@ -69,7 +69,6 @@ package final class Explainer {
 
   // MARK: One state
 
-  /// Why an instance of an action is not enabled, or nil if it is enabled or fails.
   package func reason(_ action: ActionTable, _ ordinal: Int, isDisabledIn words: [UInt64]) throws(ExplanationError)
     -> Reason?
   {
@@ -82,7 +81,6 @@ package final class Explainer {
     return reason(of: condition, arguments: arguments(of: action, ordinal, words))
   }
 
-  /// Why a predicate is false, or nil if it is true.
   package func reason(
     _ predicate: @escaping (UnsafeRawPointer) -> Bool, isFalseIn words: [UInt64]
   ) throws(ExplanationError) -> Reason? {
@@ -173,12 +171,6 @@ package final class Explainer {
     return parts.filter { known.isSuperset(of: $0.keys) }.prefix(8).map(\.line)
   }
 
-  /// The name of an instance as traces write it, such as `Enter(0)`.
-  package func name(of action: ActionTable, _ ordinal: Int, in words: [UInt64]) -> String {
-    let arguments = arguments(of: action, ordinal, words)
-    return arguments.isEmpty ? action.name : "\(action.name)(\(arguments.joined(separator: ", ")))"
-  }
-
   // MARK: Many states
 
   /// The first states that a search reaches.
@@ -193,9 +185,15 @@ package final class Explainer {
     return condition
   }
 
-  /// Whether an instance is enabled, and the conditions that were evaluated to decide that, ordered by their last
-  /// evaluation. If the instance is disabled, the last condition was false.
-  func conditions(
+  package func conditions(of action: ActionTable, _ ordinal: Int, in words: [UInt64]) throws(ExplanationError) -> (
+    isEnabled: Bool, [Reason]
+  ) {
+    let (isEnabled, evaluated) = try conjuncts(of: action, ordinal, in: words)
+    return (isEnabled, evaluated.map { Reason(line: $0.line, column: $0.column, condition: $0.text) })
+  }
+
+  /// Like `conditions(of:_:in:)`.
+  func conjuncts(
     of action: ActionTable, _ ordinal: Int, in words: [UInt64]
   ) throws(ExplanationError) -> (isEnabled: Bool, [Conjunct]) {
     let isEnabled = try isEnabled(action, ordinal, in: words)
@@ -221,51 +219,9 @@ package final class Explainer {
     return condition
   }
 
-  /// Counts how often each condition in an action's guard disables the action.
-  package func summary(
-    of action: ActionTable, in states: [[UInt64]], isStopped: () -> Bool
-  ) throws(ExplanationError) -> Summary {
-    var summary = Summary()
-    var found: [Range<Int>: Tally] = [:]
-    // Enabled instances are counted separately, because their conditions include those of the effect.
-    var passed: [Range<Int>: Int] = [:]
-
-    for words in states where !isStopped() {
-      summary.states += 1
-      for ordinal in 0..<words.withUnsafeBytes({ action.instanceCount($0.baseAddress!) }) {
-        summary.instances += 1
-        let (isEnabled, evaluated) = try conditions(of: action, ordinal, in: words)
-        if isEnabled {
-          summary.enabled += 1
-          for condition in evaluated { passed[condition.range, default: 0] += 1 }
-          continue
-        }
-        for condition in evaluated {
-          var tally = found[condition.range] ?? Tally(reason: reason(of: condition, arguments: []), example: "")
-          tally.evaluated += 1
-          if condition == evaluated.last {
-            if tally.failed == 0 {
-              tally.reason = reason(of: condition, arguments: arguments(of: action, ordinal, words))
-              tally.example = name(of: action, ordinal, in: words)
-            }
-            tally.failed += 1
-          }
-          found[condition.range] = tally
-        }
-      }
-    }
-
-    for (range, count) in passed { found[range]?.evaluated += count }
-    summary.conditions = found.sorted { $0.key.lowerBound < $1.key.lowerBound }.map(\.value)
-    if summary.enabled == 0 { summary.conflict = conflict(of: action, in: states, isStopped: isStopped) }
-    return summary
-  }
-
-  /// Conditions of a guard that are never true together. The result is empty if they cannot be determined.
-  ///
   /// Each condition that disables an instance is flipped in turn until the guard is true, which reveals all false
   /// conditions. The result contains a false condition of every instance, and is minimal with that property.
-  private func conflict(of action: ActionTable, in states: [[UInt64]], isStopped: () -> Bool) -> [String] {
+  package func conflict(of action: ActionTable, in states: [[UInt64]], isStopped: () -> Bool) -> [String] {
     var falseTogether: Set<Set<Conjunct>> = []
     defer { interpreter.flipped = [] }
     for words in states where !isStopped() {

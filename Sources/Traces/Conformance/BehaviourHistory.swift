@@ -18,7 +18,9 @@ final class BehaviourHistory {
     var line: UInt32
     /// Whether the step was taken without being logged.
     var isHidden: Bool
-    /// The number of the step's event, if the log has several processes.
+    /// The step's event, if the log has several processes: its file in `files`, its line there, and its number.
+    var file: UInt16 = 0
+    var lineInFile: UInt32 = 0
     var event: UInt32 = 0
 
     var choice: Path.Choice { Path.Choice(action: Int(action), ordinal: Int(ordinal)) }
@@ -28,18 +30,37 @@ final class BehaviourHistory {
   typealias Edge = (child: Int32, parent: Int32)
 
   @exclusivity(unchecked) private(set) var nodes: [Node] = []
-  @exclusivity(unchecked) var event: UInt32 = 0
+  @exclusivity(unchecked) private var event: (file: UInt16, line: UInt32, number: UInt32) = (0, 0, 0)
+  @exclusivity(unchecked) private var files: [String] = []
+  /// For each process, the file of its latest event.
+  @exclusivity(unchecked) private var lastFiles: [UInt16] = []
   /// The additional edges, which are recorded only if all behaviours are to be drawn.
   private(set) var edges: [Edge] = []
   private let limit: Int
 
   init(limit: Int = 1 << 20) { self.limit = limit }
 
+  /// Says which event the next steps belong to.
+  func begin(_ next: LoggedEvent) {
+    while lastFiles.count <= next.process { lastFiles.append(.max) }
+    if lastFiles[next.process] == .max || files[Int(lastFiles[next.process])] != next.file {
+      if !files.contains(next.file) { files.append(next.file) }
+      lastFiles[next.process] = UInt16(clamping: files.firstIndex(of: next.file) ?? 0)
+    }
+    event = (lastFiles[next.process], UInt32(truncatingIfNeeded: next.line), UInt32(truncatingIfNeeded: next.number))
+  }
+
+  /// Nil if the log has only one process.
+  func place(of node: Node) -> (file: String, line: Int)? {
+    node.file < files.count ? (files[Int(node.file)], Int(node.lineInFile)) : nil
+  }
+
   func add(parent: Int32, _ choice: Path.Choice, line: Int, isHidden: Bool) -> Int32 {
     nodes.append(
       Node(
         parent: parent, action: Int32(choice.action), ordinal: UInt32(truncatingIfNeeded: choice.ordinal),
-        line: UInt32(truncatingIfNeeded: line), isHidden: isHidden, event: event))
+        line: UInt32(truncatingIfNeeded: line), isHidden: isHidden, file: event.file, lineInFile: event.line,
+        event: event.number))
     return Int32(nodes.count - 1)
   }
 

@@ -5,7 +5,7 @@ extension LogTracker {
   /// The number of steps at the end of a behaviour that a report considers.
   static let shownSteps = 2_000
   /// Building a longer trace would cost more time and memory than verifying the log.
-  private var maxTracedSteps: Int { min(100_000, (32 << 20) / (8 * system.layout.words)) }
+  var maxTracedSteps: Int { min(100_000, (32 << 20) / (8 * system.layout.words)) }
 
   func steps(to index: Int) -> [BehaviourHistory.Node] {
     guard index < current.count else { return [] }
@@ -27,12 +27,13 @@ extension LogTracker {
     return state
   }
 
-  /// The last steps that led to the first of the current states, each with the state before that step.
-  func lastSteps() -> [(step: BehaviourHistory.Node, before: [UInt64])] {
-    let steps = steps(to: 0)
-    var found: [(step: BehaviourHistory.Node, before: [UInt64])] = []
-    replay(steps) { index, before in if index >= steps.count - Self.shownSteps { found.append((steps[index], before)) }
-    }
+  typealias TakenStep = (step: BehaviourHistory.Node, before: [UInt64])
+
+  /// The last steps that led to one of the current states, each with the state before that step.
+  func lastSteps(to state: Int = 0, count: Int = shownSteps) -> [TakenStep] {
+    let steps = steps(to: state)
+    var found: [TakenStep] = []
+    replay(steps) { index, before in if index >= steps.count - count { found.append((steps[index], before)) } }
     return found
   }
 

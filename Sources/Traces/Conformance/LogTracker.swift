@@ -358,10 +358,22 @@ package final class LogTracker {
   func step(_ event: LoggedEvent, number: Int, from source: StateSet, into target: StateSet) -> Outcome? {
     let before = lineCount
     lineCount = number
-    history.event = UInt32(truncatingIfNeeded: event.number)
+    history.begin(event)
     countsCoverage = false
     defer { lineCount = before }
     return step(event.observation, from: source, into: target)
+  }
+
+  /// Has the effect of an earlier `step` for the same event and state, which has found at most one instance.
+  func repeatStep(
+    _ event: LoggedEvent, number: Int, by choice: Path.Choice?, from parent: Int32, to state: UnsafePointer<UInt64>,
+    _ target: StateSet
+  ) {
+    target.removeAll()
+    if lastError != nil { lastError = nil }
+    guard let choice else { return }
+    history.begin(event)
+    target.setNode(history.add(parent: parent, choice, line: number, isHidden: false), of: target.insert(state).index)
   }
 
   /// Fills `target` with the states after a line, without recording history or coverage.

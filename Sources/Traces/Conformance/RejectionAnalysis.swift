@@ -5,11 +5,15 @@ import DistCheckKernel
 final class RejectionAnalysis {
   private static let maxCandidates = 8
   private static let maxAllowed = 8
+  /// If more instances of a step are disabled, the guards of the first few have to stand for all.
+  private static let maxExplained: Int = 3
   private static let maxRecent = 5
   private static let maxStates = 20
 
   private let tracker: LogTracker
   private let observation: Observation
+  /// For each disabled step, its state, and the paths of the values that explain it.
+  private var explained: [String: (state: [UInt64], paths: [String])] = [:]
   private(set) var disabledInstances: [String: (state: [UInt64], choice: Path.Choice)] = [:]
 
   init(_ tracker: LogTracker, _ observation: Observation) {
@@ -21,19 +25,23 @@ final class RejectionAnalysis {
     var candidates: [Rejection.Candidate] = []
     for index in 0..<min(tracker.current.count, Self.maxStates) {
       for candidate in self.candidates(in: tracker.current.state(index)) {
-        if let known = candidates.firstIndex(where: { $0.title == candidate.title && $0.reason == candidate.reason }) {
+        if let known = candidates.firstIndex(where: { $0.key == candidate.key && $0.reason == candidate.reason }) {
           candidates[known].states += 1
         } else {
           candidates.append(candidate)
         }
       }
     }
+    let behaviour = tracker.lastSteps(count: tracker.maxTracedSteps)
+    for index in candidates.indices.prefix(Self.maxCandidates) where candidates[index].reason == .notEnabled {
+      candidates[index].changes = changes(behind: candidates[index], first: behaviour)
+    }
     let allowed = allowedSteps()
     return Rejection(
       stateCount: tracker.current.count, candidates: Array(candidates.prefix(Self.maxCandidates)),
       isCut: candidates.count > Self.maxCandidates || tracker.current.count > Self.maxStates,
       allowed: Array(allowed.prefix(Self.maxAllowed)), furtherAllowed: max(0, allowed.count - Self.maxAllowed),
-      recent: recent())
+      recent: recent(in: behaviour.suffix(LogTracker.shownSteps)))
   }
 
   // MARK: Candidates
@@ -85,13 +93,16 @@ final class RejectionAnalysis {
     let action = tracker.system.actions[number]
     var found: [(agreement: Int, candidate: Rejection.Candidate)] = []
     var ordinals: [Int] = []
+    var disabledCount = 0
     func add(_ agreement: Int, _ title: String, _ reason: Rejection.Reason) {
       found.append((agreement, .init(title: title, reason: reason, location: action.location)))
     }
 
     do {
       try catchingEvaluationErrors { [self] in
-        tracker.matcher.forEachOrdinal(of: pattern, action: number, in: state) { ordinals.append($0) }
+        tracker.matcher.forEachOrdinal(of: pattern, action: number, in: state) { ordinal in
+          if pattern.admits?(state, Path.Choice(action: number, ordinal: ordinal)) != false { ordinals.append(ordinal) }
+        }
       }
     } catch {
       return [Rejection.Candidate(title: action.name, reason: .fault(error.message), location: action.location)]
@@ -112,7 +123,10 @@ final class RejectionAnalysis {
           guard let after = tracker.matcher.successor(of: state, choice) else {
             let title = title(choice, state, pattern)
             if disabledInstances[title] == nil { disabledInstances[title] = (state, choice) }
-            return add(agreement + 1, title, .notEnabled)
+            disabledCount += 1
+            return disabledCount <= Self.maxExplained
+              ? found.append((agreement + 1, disabled(choice, in: state, title: title)))
+              : add(agreement + 1, title, .notEnabled)
           }
           if !rest.isEmpty {
             return add(
@@ -138,8 +152,9 @@ final class RejectionAnalysis {
     }
     let nearest = found.filter { $0.agreement == best }.map(\.candidate)
     // If many candidates are all disabled, a single entry is enough to say so.
-    if nearest.count > 3, nearest.allSatisfy({ $0.reason == .notEnabled }) {
+    if nearest.count > Self.maxExplained, nearest.allSatisfy({ $0.reason == .notEnabled }) {
       return [Rejection.Candidate(title: name(of: pattern), reason: .notEnabled, location: action.location)]
+        + nearest.filter { $0.condition != nil }
     }
     return nearest
   }
@@ -147,10 +162,7 @@ final class RejectionAnalysis {
   /// The title of a disabled instance. If a parameter ranges over values in the state, such an instance may have no
   /// arguments, so the title is only the action's name.
   private func title(_ choice: Path.Choice, _ state: [UInt64], _ pattern: StepPattern) -> String {
-    if case .ordinals = tracker.system.actions[choice.action].identity {
-      return tracker.shown.title(of: choice, in: state)
-    }
-    return name(of: pattern)
+    unlessFailing { [tracker] in tracker.shown.title(of: choice, in: state) } ?? name(of: pattern)
   }
 
   private func name(of pattern: StepPattern) -> String {
@@ -189,12 +201,52 @@ final class RejectionAnalysis {
     return isOfActor(tracker.shown.actions[step.choice.action].arguments(before, step.choice.ordinal))
   }
 
-  private func recent() -> [Rejection.Step] {
+  private func recent(in behaviour: ArraySlice<LogTracker.TakenStep>) -> [Rejection.Step] {
     var found: [Rejection.Step] = []
-    for (step, before) in tracker.lastSteps().reversed() where found.count < Self.maxRecent && isOfActor(step, before) {
-      let title = tracker.shown.title(of: step.choice, in: before)
-      found.append(Rejection.Step(line: Int(step.line), title: title, isHidden: step.isHidden))
+    for (step, before) in behaviour.reversed() where found.count < Self.maxRecent && isOfActor(step, before) {
+      found.append(describe((step, before)))
     }
     return found.reversed()
   }
+
+  private func describe(_ taken: LogTracker.TakenStep) -> Rejection.Step {
+    let title = tracker.shown.title(of: taken.step.choice, in: taken.before)
+    let place = tracker.history.place(of: taken.step)
+    return Rejection.Step(
+      file: place?.file, line: place?.line ?? Int(taken.step.line), title: title, isHidden: taken.step.isHidden)
+  }
+
+  // MARK: Guards
+
+  private func disabled(_ choice: Path.Choice, in state: [UInt64], title: String) -> Rejection.Candidate {
+    let action = tracker.system.actions[choice.action]
+    var candidate = Rejection.Candidate(title: title, reason: .notEnabled, location: action.location)
+    let shownLayout = tracker.shown.ownLayout ?? tracker.shown.layout
+    var paths: [String]?
+    let conditions = ConditionWatch.conditions { [tracker] in _ = tracker.matcher.successor(of: state, choice) }
+    if let last = conditions.last, !last.holds {
+      let values = last.values(
+        in: (tracker.system.ownLayout ?? tracker.system.layout).value(at: state), shown: shownLayout.value(at: state),
+        process: unlessFailing { action.arguments(state, choice.ordinal) }?.first)
+      candidate.condition = last.text
+      candidate.values = values.map { "\($0.path): \($0.value)" }
+      paths = values.map(\.path)
+    }
+    if explained[candidate.key] == nil { explained[candidate.key] = (state, paths ?? shownLayout.pathsOfParts) }
+    return candidate
+  }
+
+  /// - Parameter first: The steps that lead to the first state.
+  private func changes(behind candidate: Rejection.Candidate, first: [LogTracker.TakenStep]) -> [Rejection.Change] {
+    guard let (state, paths) = explained[candidate.key], let index = tracker.current.index(of: state) else { return [] }
+    let steps = index == 0 ? first : tracker.lastSteps(to: index, count: tracker.maxTracedSteps)
+    let layout = tracker.shown.ownLayout ?? tracker.shown.layout
+    return layout.lastChanges(of: paths, in: steps.map(\.before) + [state]).map {
+      Rejection.Change(path: $0.path, step: describe(steps[$0.step]))
+    }
+  }
+}
+
+extension Rejection.Candidate {
+  fileprivate var key: String { "\(title) \(condition ?? "")" }
 }

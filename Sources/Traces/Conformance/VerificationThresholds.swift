@@ -20,6 +20,9 @@ package struct VerificationThresholds: Sendable {
   package var patience = 500
   /// The number of states without progress after which a search that has dropped old nodes starts again, and keeps them.
   package var haste = 20_000
+  /// The number of steps for each line, on average, beyond which a sweep of all orders gives up.
+  package var sweepSteps: Int = 40
+  package var rememberedSteps: Int = 4_096
   /// The number of states to spend on retrying skipped event orders before a log is rejected.
   package var confirmation = 200_000
   /// When an event is tested for commutativity, the minimum number of events to try from each other process.
@@ -40,6 +43,8 @@ package struct VerificationThresholds: Sendable {
   package var distrust = 256
   /// How much the pool may grow before its unused values are freed. Nil if other code in the process may be using it.
   package var poolBytes: Int?
+  /// Tells a test which shortcuts each search over several processes has taken.
+  package var noteSearch: (@Sendable ((repairs: Int, rememberedSteps: Int)) -> Void)?
 
   package init() {}
 }

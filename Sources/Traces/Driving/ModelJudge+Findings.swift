@@ -48,9 +48,13 @@ extension ModelJudge {
   }
 
   /// The finding for a step that the implementation took, although no tracked state enables it.
-  func forbidden(_ taken: Step) -> Halt {
+  func forbidden(_ taken: Step, matching observation: Observation) -> Halt {
     var finding = Finding(.forbidden, "the code takes \(taken.title), which the specification does not enable")
     finding.trace = trace(of: 0, then: taken)
+    let rejection = VerificationReport.Rejection(
+      tracker.explain(observation), hints: [], place: .init(file: "", line: 0, text: ""), actor: nil
+    ) { ("", $0) }
+    finding.details = rejection.candidates.first?.guardLines { "step \($0.line)" } ?? []
     return .found(finding)
   }
 

@@ -25,7 +25,7 @@ extension ModelJudge {
 
       noteCoverage(of: observation)
       guard try advance(observation) else {
-        throw rejection(of: observation, in: record, by: follower, isWholeReply: isWholeReply)
+        throw rejection(of: observation, in: record, by: follower)
       }
     }
   }
@@ -76,38 +76,12 @@ extension ModelJudge {
   // MARK: Failures
 
   private func rejection(
-    of observation: Observation, in record: LogRecord, by follower: LogFollower, isWholeReply: Bool
+    of observation: Observation, in record: LogRecord, by follower: LogFollower
   ) -> Halt {
     var finding = Finding(.difference, "the code differs after \(asked.title)")
-    var shown = observation
-    // The pattern for the requested step tests its arguments in a closure, which an explanation cannot show.
-    if isWholeReply, shown.alternatives.first?.first?.admits != nil {
-      shown.alternatives[0][0].arguments = arguments(of: asked)
-    }
-    let explanation = follower.explanation(of: shown, number: tracker.lineCount, text: record.text(limit: 600))
+    let explanation = follower.explanation(of: observation, number: tracker.lineCount, text: record.text(limit: 600))
     finding.details = explanation.split(separator: "\n").map(String.init)
     return .found(finding)
-  }
-
-  /// The ordinal of each of a step's arguments. The result is empty unless ordinals identify the action's instances.
-  private func arguments(of step: Step) -> [StepPattern.Argument] {
-    guard let action = table.action(of: step), case .ordinals(1..., let counts) = system.actions[action].identity
-    else { return [] }
-    let valueCounts = counts()
-    let instances = 0..<valueCounts.reduce(1, *)
-    let instance = instances.first { ordinal in
-      table.step(Path.Choice(action: action, ordinal: ordinal), in: source).hash == step.hash
-    }
-    guard let instance else { return [] }
-
-    // An instance's ordinal has one digit for each parameter, and the first parameter is the lowest digit.
-    var rest = instance
-    var arguments: [StepPattern.Argument] = []
-    for count in valueCounts {
-      arguments.append(.ordinal(rest % count))
-      rest /= count
-    }
-    return arguments
   }
 
   static func halt(_ failure: LogFailure) -> Halt {

@@ -86,7 +86,7 @@ extension ModelJudge {
     if hasResult {
       try advance(by: stepAlone, checkingResultOf: taken)
     } else {
-      guard try advance(stepAlone) else { throw forbidden(taken) }
+      guard try advance(stepAlone) else { throw forbidden(taken, matching: stepAlone) }
     }
     guard try advance(stateAlone) else { throw difference(after: taken.title) }
   }
@@ -102,7 +102,7 @@ extension ModelJudge {
     if try advance(stepAndResult) { return }
 
     // If the step fits by itself, the result is to blame.
-    guard try advance(stepAlone) else { throw forbidden(taken) }
+    guard try advance(stepAlone) else { throw forbidden(taken, matching: stepAlone) }
     throw results.difference(after: taken, trace: trace(of: 0))
   }
 

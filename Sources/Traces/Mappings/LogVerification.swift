@@ -20,12 +20,15 @@ package final class LogVerification {
     var stuckAt: String?
     /// Whether hidden steps have to be taken as early as possible.
     var needsHiddenSteps: Bool = false
+    /// Whether a sweep of all orders has given up.
+    var isTooWide: Bool = false
   }
 
-  /// A hasty or frugal `CutSearch` has got stuck at some lines.
+  /// A hasty or frugal `CutSearch` has got stuck at some lines, or a sweep has given up.
   struct NeedsCare: Error {
     let lines: String
     let needsHiddenSteps: Bool
+    let isAfterSweep: Bool
   }
 
   let follower: LogFollower
@@ -82,7 +85,8 @@ package final class LogVerification {
         next.isWhole = true
         next.hasLeapDay = shared.hasLeapDay
       } catch let error as NeedsCare {
-        next.stuckAt = error.lines
+        next.stuckAt = error.isAfterSweep ? manner.stuckAt : error.lines
+        next.isTooWide = manner.isTooWide || error.isAfterSweep
         next.needsHiddenSteps = manner.needsHiddenSteps || error.needsHiddenSteps
       }
       mapping = try interpreter()
@@ -289,7 +293,7 @@ package final class LogVerification {
 
   func rejection(
     of observation: Observation, at place: VerificationReport.Place, hints: [Hint],
-    placeOfLine: (Int) -> (file: String, line: Int)
+    placeOfLine: (Int) -> (file: String, line: Int) = { ("", $0) }
   ) -> VerificationReport.Rejection {
     var rejection = VerificationReport.Rejection(
       tracker.explain(observation), hints: hints, place: place, actor: observation.actor?().description,

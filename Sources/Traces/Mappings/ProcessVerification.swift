@@ -47,9 +47,13 @@ final class ProcessVerification {
     // A single pipe of spans cannot be read again, so its search must not drop what it may need.
     var thresholds = pass.thresholds
     if manner.needsHiddenSteps || first != nil && events.count > thresholds.window { thresholds.isFrugal = false }
-    let search = CutSearch(
-      tracker, events, thresholds, isBreadthFirst: isBreadthFirst, usesTrials: !pass.request.triesAllOrders,
-      isHasty: !isBreadthFirst && manner.stuckAt == nil && first == nil)
+    // A sweep of all orders costs less than the tests of commutation only if steps are slow.
+    let sweeps =
+      manner.stuckAt != nil && !manner.isTooWide && tracker.options.hidden.limit == 0
+      && thresholds.isFrugal ?? pass.follower.system.hasPooledValues
+    let method: CutSearch.Method =
+      isBreadthFirst ? .breadthFirst : sweeps ? .sweep : .depthFirst(isHasty: manner.stuckAt == nil && first == nil)
+    let search = CutSearch(tracker, events, thresholds, method, usesTrials: !pass.request.triesAllOrders)
     var outcome = CutSearch.Outcome.stopped
     var impasse: Impasse?
     do {
@@ -57,15 +61,17 @@ final class ProcessVerification {
       if outcome != .accepted && outcome != .needsCare { impasse = try search.impasse() }
     } catch is LogSource.Stopped { outcome = .stopped }
     if impasse == nil { search.adoptBest() }
+    thresholds.noteSearch?(search.shortcuts)
     let nextLines = search.nextEvents.prefix(8).map { "\($0.file):\($0.line)" }.joined(separator: ", ")
     if outcome == .needsCare {
-      throw LogVerification.NeedsCare(lines: nextLines, needsHiddenSteps: search.needsCoveredNodes)
+      throw LogVerification.NeedsCare(
+        lines: nextLines, needsHiddenSteps: search.needsCoveredNodes, isAfterSweep: method == .sweep)
     }
     pass.noteUnchecked(
       search.eventsLeft.lazy.filter { !$0.isSkipped && $0 !== impasse?.blamed }.map { ($0.file, $0.observation) })
 
     // Collect the events for the report now, before the rest of the log is read.
-    let path = search.lastEvents()
+    search.noteActors()
     if pass.request.wantsTimeline { pass.draft.timeline = timeline(search, impasse) }
     if pass.request.explains { pass.draft.graph = search.drawing() }
 
@@ -86,7 +92,7 @@ final class ProcessVerification {
     }
     if outcome != .stuck { impasse.isConclusive = false }
     doubtFailure(of: events)
-    return report(impasse, search, outcome, total: events.count, path: path)
+    return report(impasse, search, outcome, total: events.count)
   }
 
   private func reader(of source: LogSource, first: LogRecord?) -> () throws -> LoggedEvent? {
@@ -258,7 +264,7 @@ final class ProcessVerification {
   }
 
   private func report(
-    _ impasse: Impasse, _ search: CutSearch, _ outcome: CutSearch.Outcome, total: Int, path: [Int: LoggedEvent]
+    _ impasse: Impasse, _ search: CutSearch, _ outcome: CutSearch.Outcome, total: Int
   ) -> VerificationReport {
     pass.draft.ordering.isReduced = search.isReduced && !impasse.isRuledOut
     if impasse.isRuledOut, impasse.isConclusive {
@@ -308,16 +314,13 @@ final class ProcessVerification {
     }
 
     if case .breaks = impasse.cause { return report }
-    report.rejection = rejection(impasse, total: total, path: path)
+    report.rejection = rejection(impasse, total: total)
     return report
   }
 
-  private func rejection(_ impasse: Impasse, total: Int, path: [Int: LoggedEvent]) -> VerificationReport.Rejection {
+  private func rejection(_ impasse: Impasse, total: Int) -> VerificationReport.Rejection {
     let blamed = impasse.blamed
-    var rejection = pass.rejection(of: blamed.observation, at: blamed.place, hints: impasse.hints) { level in
-      path[level].map { ($0.file, $0.line) } ?? ("", 0)
-    }
-    rejection.recent.removeAll { $0.line == 0 }
+    var rejection = pass.rejection(of: blamed.observation, at: blamed.place, hints: impasse.hints)
     // The search for the best order ends as soon as a line is ruled out.
     if !impasse.isRuledOut { rejection.order = .init(followed: impasse.followed, total: total) }
     if impasse.fitsWithoutTimes {
@@ -333,7 +336,7 @@ final class ProcessVerification {
       case .stuck(let event):
         rejection.processes.append(.init(name: name, standing: event === blamed ? .blamed : .stuck, place: event.place))
         guard event !== blamed, rejection.others.count < 20 else { continue }
-        let other = pass.rejection(of: event.observation, at: event.place, hints: []) { ("", $0) }
+        let other = pass.rejection(of: event.observation, at: event.place, hints: [])
         rejection.others.append(.init(place: event.place, candidates: other.candidates))
       }
     }

@@ -115,7 +115,9 @@ import Testing
   }
 
   @Test func aWeakGuardIsFound() async throws {
-    #expect(try await drive("if not action: reply['refuses'] = ['Grant']").report["finding"]["kind"] == "forbidden")
+    let finding = try await drive("if not action: reply['refuses'] = ['Grant']").report["finding"]
+    #expect(finding["kind"] == "forbidden")
+    #expect(finding["details"][0].string?.contains(/^s\.waiting\.contains\(\w+\) is false with waiting: \{/) == true)
   }
 
   @Test func hiddenStepsExplainAReply() async throws {

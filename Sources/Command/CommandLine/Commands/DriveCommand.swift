@@ -198,13 +198,16 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   private func compile() async throws -> (ModelRunner, URL, Request.Subject) {
     guard let mapping, stub == nil else {
-      let chosen = try await choice.compile(for: "drive", faults: environment.faults, prefersHolding: true).chosen
+      let chosen = try await choice.compile(
+        for: "drive", faults: environment.faults, prefersHolding: true, marksConditions: stub == nil
+      ).chosen
       return (chosen.runner, chosen.program, chosen.subject)
     }
 
     var file = try SpecificationFile.file(at: choice.path, with: choice.compilation.companions, command: "drive")
     let plain = try ModelRunner(file, optimization: .never)
     try file.addMapping(mapping)
+    file.marksConditions = true
     let runner = try ModelRunner(file, optimization: choice.compilation.optimization.value)
     let values = try ConstantSetting.values(choice.constants.settings, command: "drive")
     let names = file.mapping?.sizeNames ?? []

@@ -116,10 +116,11 @@ struct ModelChoice: ParsableArguments {
   ///   - kind: The build that the command needs, whatever the command line says.
   func compile(
     for command: String, faults: String? = nil, prefersHolding: Bool = false, kind: Build.Kind? = nil,
-    start: String? = nil, isForProofs: Bool = false
+    start: String? = nil, isForProofs: Bool = false, marksConditions: Bool = false
   ) async throws -> (chosen: CompiledModel, all: [ModelRunner.Model]) {
     var file = try SpecificationFile.file(at: path, with: compilation.companions, command: command)
     file.isForProofs = isForProofs
+    file.marksConditions = marksConditions
     let values = try ConstantSetting.values(constants.settings, command: command)
     let runner = try ModelRunner(
       file, optimization: compilation.optimization.value, kind: kind, purpose: command, faults: faults, start: start)

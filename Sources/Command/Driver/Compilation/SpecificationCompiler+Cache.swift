@@ -39,7 +39,8 @@ extension SpecificationCompiler {
     // A program that uses the shared library contains the library's path, so the cache folder is part of its key.
     let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
     let omitted = build.kind == .unoptimized ? "" : CompilerTrial.text(omittedStages)
-    let settings = [identity, Machine.processorIdentity, kind + omitted, main, modules.digest, modules.fingerprint]
+    let variant = omitted + (file.marksConditions ? " with marked conditions" : "")
+    let settings = [identity, Machine.processorIdentity, kind + variant, main, modules.digest, modules.fingerprint]
     let sources = file.sources.flatMap { source in
       let name = source.knowsItsPath ? source.original.standardizedFileURL.path : source.name
       return [name, source.source]

@@ -113,7 +113,7 @@ extension SpecificationCompiler {
 
   /// All arguments except those of `productArguments`.
   private func compilerArguments(for build: Build, _ files: InputFiles, in work: WorkFolder) -> [String] {
-    let flags = build.flags(forCollections: usesCollections, mayOptimize: !omittedStages.contains(.optimization))
+    let flags = build.flags(forCollections: file.usesCollections, mayOptimize: !omittedStages.contains(.optimization))
     let options = flags + moduleArguments + argumentsForSIL(of: build, in: work)
     return options + [files.generated] + files.compiledPaths + ["-o", work.program.path]
   }

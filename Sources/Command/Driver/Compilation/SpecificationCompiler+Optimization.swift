@@ -21,7 +21,7 @@ extension SpecificationCompiler {
     let code = ColdCode(splitting: prepared, use: Self.use)
     async let cold = translate(code.cold ?? "", named: "cold", by: optimizer, Self.withoutOptimizer, in: work)
 
-    let hot = isFlat || usesCollections ? ShortStrings.inliningTests(in: code.hot) : code.hot
+    let hot = isFlat || file.usesCollections ? ShortStrings.inliningTests(in: code.hot) : code.hot
     guard let output = try await translate(hot, by: optimizer, Self.firstStage, in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
@@ -74,7 +74,7 @@ extension SpecificationCompiler {
 
   /// Code on Swift's collections spends its time in the standard library, so a second round of optimisation gains nothing.
   private var lastStage: [String] {
-    Self.lastStage + (usesCollections ? ["-Xclang", "-disable-llvm-passes"] : [])
+    Self.lastStage + (file.usesCollections ? ["-Xclang", "-disable-llvm-passes"] : [])
   }
 
   /// - Returns: The path of clang's output, or nil if clang failed.

@@ -10,7 +10,7 @@ import Synchronization
 /// work folder, and moves the program into the cache.
 ///
 /// The extensions have the details: cache keys (`+Cache`), one run of the Swift compiler (`+Compiling`), runs that
-/// produce no program (`+Frontend`), `+Optimization`, `+Linking`, `+TypeChecking`, `+Flat` and `+Inspection`.
+/// produce no program (`+Frontend`), `+Optimization`, `+Linking`, `+TypeChecking`, `+Flat`, `+Conditions` and `+Inspection`.
 ///
 /// The compiler keeps these invariants:
 ///
@@ -34,6 +34,8 @@ struct SpecificationCompiler: Sendable {
   let identity: String
   /// Whether the type checker should give up early; see `typeChecking`.
   var limitsTypeChecker: Bool = true
+  /// Whether the facts about the code may come from the text that is compiled.
+  var writesSIL: Bool = true
   /// Every lookup in the cache needs these parts of the generated source, and scanning for them is slow.
   private let traits: LazyText = LazyText()
   private let omissionOfLemmas: LazyText = LazyText()
@@ -67,9 +69,6 @@ struct SpecificationCompiler: Sendable {
   var interruption: CommandError {
     CommandError(.inconclusive, "\(file.path): interrupted during compilation")
   }
-
-  /// Whether the state seems to hold Swift's collections, for which other optimisations pay. No verdict depends on it.
-  var usesCollections: Bool { DeclaredTypes(in: file.sources.map(\.source)).storesCollections }
 
   // MARK: Making a program
 
@@ -151,6 +150,7 @@ struct SpecificationCompiler: Sendable {
     if build.kind == .flat {
       return try await compileFlat(build, declarations: declarations, in: work, &diagnostics)
     }
+    if try await compileWithMarkedConditions(build, main: main + declarations, in: work, &diagnostics) { return }
     if try await compileWithoutKeyPaths(build, main: main + declarations, in: work) { return }
     try await compile(build, main: main + declarations, in: work, &diagnostics)
   }

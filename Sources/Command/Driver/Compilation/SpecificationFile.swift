@@ -12,6 +12,8 @@ package struct SpecificationFile: Sendable {
   package var specifications: [Declaration]
   /// Whether every build needs the code of the `Inductive` properties.
   package var isForProofs: Bool = false
+  /// Whether the programs are built with `MarkedConditions`.
+  package var marksConditions: Bool = false
   let knownFacts: KnownFacts = KnownFacts()
   let slowExpressions: SlowExpressions = SlowExpressions()
   let packageBuild: PackageBuild = PackageBuild()
@@ -135,6 +137,15 @@ package struct SpecificationFile: Sendable {
     changed.companions = companions.map { $0.path == part.path ? replacement : $0 }
     changed.continuations = continuations.map { $0.path == part.path ? replacement : $0 }
     return changed
+  }
+
+  /// Whether the state seems to hold Swift's collections. No verdict depends on it.
+  package var usesCollections: Bool { DeclaredTypes(in: sources.map(\.source)).storesCollections }
+
+  /// Whether only `marksConditions` can explain a rejected line. Otherwise the compiled code is interpreted, which also
+  /// looks into the functions that a guard calls.
+  package var needsMarkedConditions: Bool {
+    usesCollections || sources.contains { $0.source[...].has("openParameters") }
   }
 
   /// Whether a continuation declares actions, as opposed to models, lemmas or helper functions only.

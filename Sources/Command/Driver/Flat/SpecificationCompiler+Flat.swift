@@ -94,10 +94,7 @@ extension SpecificationCompiler {
   ///
   /// - Returns: False if the file has to be compiled as it is. The user never sees diagnostics about the changed text.
   func compileWithoutKeyPaths(_ build: Build, main: String, in work: WorkFolder) async throws -> Bool {
-    guard build.kind == .optimized, !file.isForProofs, file.specifications.contains(where: { !$0.sizeNames.isEmpty }),
-      case let sources = FlatSources(file), sources.rewriting != nil, case let texts = sources.textsWithoutKeyPaths,
-      texts != file.sources.map(\.source)
-    else { return false }
+    guard let texts = withoutKeyPaths(for: build) else { return false }
 
     // The analyses quote the user's own text, so they must not get this IR.
     var compiler = self
@@ -107,6 +104,14 @@ extension SpecificationCompiler {
       return false
     }
     return diagnostics.isEmpty
+  }
+
+  /// The sources for `compileWithoutKeyPaths`, or nil if the build has no use for it.
+  func withoutKeyPaths(for build: Build) -> [String]? {
+    guard build.kind == .optimized, !file.isForProofs, file.specifications.contains(where: { !$0.sizeNames.isEmpty }),
+      case let sources = FlatSources(file), sources.rewriting != nil, case let texts = sources.textsWithoutKeyPaths
+    else { return nil }
+    return texts == file.sources.map(\.source) ? nil : texts
   }
 
   private func rewriting(after errors: String) -> Rewriting {

@@ -11,7 +11,7 @@ extension SpecificationCompiler {
 
   /// An unoptimised build writes its SIL on the way, which costs almost nothing.
   func argumentsForSIL(of build: Build, in work: WorkFolder) -> [String] {
-    guard build.kind == .unoptimized || build.kind == .reference, knownFacts == nil else { return [] }
+    guard build.kind == .unoptimized || build.kind == .reference, writesSIL, knownFacts == nil else { return [] }
     // For a few files, the compiler's driver would pass a map of outputs, which cannot be combined with this path.
     let output = ["-Xfrontend", "-sil-output-path", "-Xfrontend", Self.silFile(in: work).path]
     return output + ["-driver-filelist-threshold=1000000"] + Self.withLocations

@@ -34,11 +34,26 @@ package struct Rejection {
     package var states = 1
     /// If there is no instance with the logged arguments, sentences that say which argument is to blame.
     package var details: [String] = []
+    /// If the step is not enabled, the condition that is false, and the parts of the state that it has read.
+    package var condition: String?
+    package var values: [String] = []
+    /// The steps that have last changed those parts. If the parts are not known, this has all parts of the state.
+    package var changes: [Change] = []
 
     package init(title: String, reason: Reason, location: SourceLocation? = nil) {
       self.title = title
       self.reason = reason
       self.location = location
+    }
+  }
+
+  package struct Change: Equatable {
+    package var path: String
+    package var step: Step
+
+    package init(path: String, step: Step) {
+      self.path = path
+      self.step = step
     }
   }
 
@@ -53,11 +68,14 @@ package struct Rejection {
   }
 
   package struct Step: Equatable {
+    /// If this is nil, `line` counts the lines of the whole log.
+    package var file: String?
     package var line: Int
     package var title: String
     package var isHidden: Bool
 
-    package init(line: Int, title: String, isHidden: Bool) {
+    package init(file: String?, line: Int, title: String, isHidden: Bool) {
+      self.file = file
       self.line = line
       self.title = title
       self.isHidden = isHidden

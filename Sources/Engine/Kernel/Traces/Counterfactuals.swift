@@ -1,20 +1,14 @@
 /// Tries other values in single parts of a state, to find the parts that decide a property or a guard.
 final class Counterfactuals {
-  struct Part {
-    var path: String
-    var offset: Int
-    var layout: Layout
-    /// Parts in the same group, such as the entries of one map, supply alternative values for each other.
-    var group: Int
-  }
-
+  /// Parts in the same group supply alternative values for each other.
+  typealias Part = Layout.Part
   typealias Replacement = (part: Part, value: [UInt8])
 
   let system: TransitionSystem
   let own: [UInt64]
   let initial: [UInt64]
   private let state: UnsafeMutablePointer<UInt64>
-  private(set) var parts: [Part] = []
+  let parts: [Part]
   /// For each group, the values that its parts had during the execution.
   private var values: [[[UInt8]]] = []
   /// Changes that every trial makes first.
@@ -35,9 +29,8 @@ final class Counterfactuals {
     initial = states.first ?? own
     state = .allocate(capacity: own.count)
     state.initialize(from: own, count: own.count)
-    var groups = 0
-    visit(system.ownLayout ?? system.layout, "", at: 0, &groups)
-    values = Array(repeating: [], count: groups)
+    parts = (system.ownLayout ?? system.layout).parts
+    values = Array(repeating: [], count: parts.map { $0.group + 1 }.max() ?? 0)
     for state in states.reversed().prefix(200) {
       for part in parts {
         let value = bytes(of: part, in: state)
@@ -56,27 +49,6 @@ final class Counterfactuals {
 
   /// Whether the time or the budget ran out before everything was tried.
   private(set) var isOver = false
-
-  /// Collects the same parts, with the same names, as `Value.lines`.
-  private func visit(_ layout: Layout, _ path: String, at offset: Int, _ groups: inout Int) {
-    switch layout.kind {
-    case .record(let fields) where layout.feature != .duration:
-      for (index, field) in fields.enumerated() {
-        visit(field.layout, Value.path(path, field.name, index), at: offset + field.offset, &groups)
-      }
-    case .hidden(_, let value) where layout.feature == .ghost || layout.feature == .processes:
-      visit(value.layout, path, at: offset + value.offset, &groups)
-    case .map(let keys, let value):
-      let first = groups
-      for (index, key) in keys.enumerated() {
-        groups = first
-        visit(value, "\(path)[\(key)]", at: offset + index * value.stride, &groups)
-      }
-    default:
-      parts.append(Part(path: path, offset: offset, layout: layout, group: groups))
-      groups += 1
-    }
-  }
 
   func bytes(of part: Part, in state: [UInt64]) -> [UInt8] {
     state.withUnsafeBytes { Array($0[part.offset..<part.offset + part.layout.size]) }

@@ -1,4 +1,5 @@
 import CDistCheckEngine
+import DistCheckKernel
 import DistCheckLanguage
 import DistCheckMessages
 import DistCheckSystem
@@ -115,6 +116,17 @@ public enum SpecificationProgram {
     SourceTraits.hasSetters = hasSetters
     SourceTraits.asksForLines = asksForLines
   }
+
+  /// Returns a condition of a guard, and takes note of it while the guard is being explained.
+  public static func condition(_ description: StaticString, keys: @autoclosure () -> [Any?], _ holds: Bool) -> Bool {
+    ConditionWatch.note(description, holds: holds, keys: keys)
+    return holds
+  }
+
+  /// Returns the value that a guard has found, and takes note of it while the guard is being explained.
+  @inlinable public static func finding<Found>(
+    _ description: StaticString, keys: @autoclosure () -> [Any?], _ found: Found?
+  ) -> Found? { condition(description, keys: keys(), found != nil) ? found : nil }
 
   /// Declares which types have a member named `link`, and whether that member is a property of type `Int`.
   public static func declare(links: [String: Bool]) { UnusedLink.declarations = links }

@@ -1,5 +1,6 @@
 import CDistCheckEngine
 import DistCheckExplanations
+import DistCheckFormulas
 import DistCheckKernel
 import DistCheckLanguage
 import DistCheckMessages
@@ -16,7 +17,8 @@ struct ExplainTask: ModelTask {
   init(_ target: Target, _ request: Request.Explaining) throws(Event.Failure) {
     self.target = target
     self.request = request
-    var system = try target.unlimited.system().translatable(for: "--why-not and --explain-guards")
+    var system = try target.unlimited.system()
+    if request.code != nil { system = try system.translatable(for: "--why-not and --explain-guards") }
     // Explanations need complete states, so turn off the features that clear or ignore fields.
     system.reductions.erasure = nil
     system.reductions.abstractView = nil
@@ -27,13 +29,14 @@ struct ExplainTask: ModelTask {
 
   func run() throws(Event.Failure) {
     channel.beginSearch()
-    guard let program = programCode(at: request.code),
-      let explainer = Explainer(system, program, specification: specification)
-    else {
-      throw .internalError("--why-not: the compiled specification cannot read its own executable")
-    }
+    guard let code = request.code else { return try explain(request.name ?? "", MarkedGuards(system), nil) }
+    guard let program = programCode(at: code), let explainer = Explainer(system, program, specification: specification)
+    else { throw .internalError("--why-not: the compiled specification cannot read its own executable") }
 
-    guard let name = request.name else { return explainGuards(explainer) }
+    if let name = request.name { try explain(name, explainer, program) } else { explainGuards(explainer) }
+  }
+
+  private func explain(_ name: String, _ explainer: some GuardReader, _ program: ProgramCode?) throws(Event.Failure) {
     let last = try request.token.map { token throws(Event.Failure) in try lastState(of: token) }
     if let last, last == nil { return channel.send(.explained(nil)) }
 
@@ -44,7 +47,7 @@ struct ExplainTask: ModelTask {
           report = try explanation(of: action, in: last, explainer)
         } else {
           report = try summary(of: action, explainer)
-          if report.enabled == 0 {
+          if report.enabled == 0, let program {
             report.isPossible = Prover.canHappen(action, of: system, program) { ce_interrupted() }
           }
         }
@@ -93,7 +96,7 @@ struct ExplainTask: ModelTask {
   }
 
   private func explanation(
-    of action: ActionTable, in state: [UInt64], _ explainer: Explainer
+    of action: ActionTable, in state: [UInt64], _ explainer: some GuardReader
   ) throws(ExplanationError) -> ExplanationReport {
     var report = report(on: action.name)
     report.instances = state.withUnsafeBytes { action.instanceCount($0.baseAddress!) }
@@ -108,7 +111,7 @@ struct ExplainTask: ModelTask {
   }
 
   private func explanation(
-    of property: PropertyTable, in state: [UInt64]?, _ explainer: Explainer
+    of property: PropertyTable, in state: [UInt64]?, _ explainer: some GuardReader
   ) throws(ExplanationError) -> ExplanationReport {
     guard let state else {
       throw ExplanationError(reason: "a property can only be explained at the end of an execution; add --replay TOKEN")
@@ -122,8 +125,10 @@ struct ExplainTask: ModelTask {
     return report(on: property.name, isProperty: true, reason)
   }
 
-  private func summary(of action: ActionTable, _ explainer: Explainer) throws(ExplanationError) -> ExplanationReport {
-    let states = explainer.reachedStates(atMost: Self.maxStates) { ce_interrupted() }
+  private func summary(of action: ActionTable, _ explainer: some GuardReader) throws(ExplanationError)
+    -> ExplanationReport
+  {
+    let states = NativeCode(system).reachedStates(atMost: Self.maxStates) { ce_interrupted() }
     let summary = try explainer.summary(of: action, in: states) { ce_interrupted() }
     var report = ExplanationReport(
       specification: specification, model: model.name, name: action.name, isProperty: false, states: summary.states,

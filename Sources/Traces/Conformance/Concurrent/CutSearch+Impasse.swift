@@ -37,7 +37,7 @@ extension CutSearch {
   /// that violates a property.
   package func impasse() throws -> Impasse? {
     let last = level(deepest).nodes
-    guard let node = (0..<last.count).first(where: { !last.note($0).isBroken }) else { return nil }
+    guard let node = level(deepest).firstSound else { return nil }
     let cut = adopt(node, at: deepest)
 
     func fits(_ event: LoggedEvent, evenIfBroken: Bool) -> Bool {
@@ -128,8 +128,7 @@ extension CutSearch {
   /// Moves the tracker to the state in which the log was accepted or, failing that, to the furthest states that the
   /// search reached.
   package func adoptBest() {
-    let last = level(deepest).nodes
-    guard let node = found?.node ?? (0..<last.count).first(where: { !last.note($0).isBroken }) else { return }
+    guard let node = found?.node ?? level(deepest).firstSound else { return }
     adopt(node, at: deepest)
   }
 

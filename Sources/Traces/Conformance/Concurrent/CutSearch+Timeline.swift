@@ -6,18 +6,23 @@ extension CutSearch {
     Dictionary(uniqueKeysWithValues: events.processes.lazy.flatMap(\.events).map { ($0.number, $0) })
   }
 
-  /// The last events of the tracker's behaviour, keyed by level. This also records their actors in the tracker.
-  package func lastEvents() -> [Int: LoggedEvent] {
+  /// The last events of the tracker's behaviour, keyed by level.
+  func lastEvents() -> [Int: LoggedEvent] {
     guard tracker.current.count > 0 else { return [:] }
     let kept = keptEvents
     var found: [Int: LoggedEvent] = [:]
     for step in tracker.history.steps(to: tracker.current.note(0).node, last: LogTracker.shownSteps)
     where step.action >= 0 {
-      guard let event = kept[Int(step.event)] else { continue }
-      found[Int(step.line)] = event
-      tracker.noteActor(event.observation, line: Int(step.line))
+      if let event = kept[Int(step.event)] { found[Int(step.line)] = event }
     }
     return found
+  }
+
+  /// Tells the tracker who has taken the last steps of its behaviour.
+  package func noteActors() {
+    for (level, event) in lastEvents().sorted(by: { $0.key < $1.key }) {
+      tracker.noteActor(event.observation, line: level)
+    }
   }
 
   /// Draws the behaviours that match the last events, in the format of `LogTracker.drawing(_:)`.

@@ -12,54 +12,43 @@ import DistCheckSystem
 /// If an event commutes with all events that can come before it, one order is enough (see `CommutationTrials`). Before
 /// the search gives up, it spends a limited amount of work on the orders that it skipped for that reason.
 ///
-/// If the search *stalls*, it asks `LoneProcess` whether the log is invalid. Otherwise it starts over from its oldest
-/// level, with four times the patience. It chooses the events in turn by `DemandOrder` and by their times, so that
-/// neither way can delay the other much.
+/// If the search *stalls*, it asks `LoneProcess` whether the log is invalid, and then `OrderGuide` for a better order.
 ///
 /// A step on Swift's collections costs about thirty times as much as one on bounded types, so such a search is *frugal*.
 /// It puts hidden steps off (see `HiddenClosure`), trusts pairs of events that have often commuted (see `PairRecord`),
 /// and stops retrying skipped orders early if they lead to nothing new.
 package final class CutSearch {
+  package enum Method: Equatable {
+    case depthFirst(isHasty: Bool)
+    case breadthFirst
+    /// Breadth-first with a `StepMemory`. It ends with `needsCare` once it is clear that the orders are too many.
+    case sweep
+  }
+
   package enum Outcome: Equatable {
     case accepted
     /// The search ran out of nodes before it reached the end of the log. `impasse()` explains why.
     case stuck
     case tooMany
     case stopped
-    /// A hasty or frugal search has got stuck, and may need the nodes that it has dropped.
+    /// A hasty or frugal search has got stuck, and may need the nodes that it has dropped. Or a sweep has given up.
     case needsCare
   }
 
-  final class Level {
-    /// The search nodes of this level. Each is stored as a state followed by a cut.
-    let nodes: StateSet
-    @exclusivity(unchecked) var open: [Task] = []
-    /// The nodes at which some event orders were skipped, because the events appeared to commute.
-    @exclusivity(unchecked) var deferred: [Int32] = []
-    /// The nodes that were not opened, because hidden steps lead to them from other nodes with the same cut.
-    @exclusivity(unchecked) var covered: [Int32] = []
-    /// For each node whose behaviour violates a property, the event that caused the violation and the search level
-    /// after that event.
-    @exclusivity(unchecked) var breaks: [Int: (event: LoggedEvent?, level: Int)] = [:]
-
-    init(_ nodes: StateSet) { self.nodes = nodes }
-  }
-
-  struct Task {
-    var node: Int32
-    /// The process whose event was taken first; -1 for a node that was not expanded yet.
-    var first: Int32 = -1
-  }
+  typealias Level = CutLevel
+  typealias Task = CutLevel.Task
 
   let tracker: LogTracker
   let events: ConcurrentEvents
   let trials: CommutationTrials
-  private let demand: DemandOrder
+  private let guide: OrderGuide
   private let loneProcess: LoneProcess
   private let thresholds: VerificationThresholds
   private let isBreadthFirst: Bool
   private let usesTrials: Bool
   private let isHasty: Bool
+  private let memory: StepMemory?
+  private let window: Int
   let isFrugal: Bool
   /// Whether a freed level had covered nodes.
   @exclusivity(unchecked) private var hasDroppedCovered = false
@@ -93,8 +82,6 @@ package final class CutSearch {
   /// Whether the search has stalled since the last increase of `deepest`.
   @exclusivity(unchecked) private var hasStalled = false
   @exclusivity(unchecked) private var reordered: Set<Int> = []
-  @exclusivity(unchecked) private var restarts = 0
-  private static var maxRestarts: Int { 4 }
   /// An event that fits no order. It ends the search.
   private(set) var ruledOut: LoggedEvent?
 
@@ -122,18 +109,21 @@ package final class CutSearch {
 
   /// `tracker` must hold the states in which the log begins.
   package init(
-    _ tracker: LogTracker, _ events: ConcurrentEvents, _ thresholds: VerificationThresholds, isBreadthFirst: Bool,
-    usesTrials: Bool, isHasty: Bool
+    _ tracker: LogTracker, _ events: ConcurrentEvents, _ thresholds: VerificationThresholds, _ method: Method,
+    usesTrials: Bool
   ) {
     self.tracker = tracker
     self.events = events
     self.thresholds = thresholds
-    self.isBreadthFirst = isBreadthFirst
-    self.usesTrials = usesTrials
-    self.isHasty = isHasty
+    isBreadthFirst = method == .breadthFirst || method == .sweep
+    self.usesTrials = usesTrials && method != .sweep
+    isHasty = method == .depthFirst(isHasty: true)
+    memory = method == .sweep ? StepMemory(tracker, slots: thresholds.rememberedSteps) : nil
+    // A sweep never returns to an old level, and keeps some only for its report.
+    window = method == .sweep ? min(512, thresholds.window) : thresholds.window
     isFrugal = usesTrials && !isBreadthFirst && thresholds.isFrugal ?? tracker.system.hasPooledValues
     trials = CommutationTrials(tracker, events, thresholds, isFrugal: isFrugal)
-    demand = DemandOrder(tracker, events)
+    guide = OrderGuide(tracker, events, patience: thresholds.patience)
     loneProcess = LoneProcess(tracker, events)
     if isFrugal, tracker.options.hidden.limit > 0 { trials.hiddenSteps = HiddenClosure(tracker) }
     stateWords = tracker.system.layout.words
@@ -146,7 +136,7 @@ package final class CutSearch {
     scratch.initialize(repeating: 0, count: stateWords + cutWords)
     for index in (0..<tracker.current.count).reversed() {
       scratch.update(from: tracker.current[index], count: stateWords)
-      add(tracker.current.note(index), to: 0, brokenBy: (nil, 0))
+      add(tracker.current.note(index), to: 0, from: -1, brokenBy: (nil, 0))
     }
   }
 
@@ -164,6 +154,7 @@ package final class CutSearch {
 
   package func run() throws -> Outcome {
     let outcome = try search()
+    if outcome == .tooMany, memory != nil { return .needsCare }
     let hasFailed = outcome == .stuck || outcome == .tooMany
     if hasFailed, isTruncated, goal == nil, ruledOut == nil {
       ruledOut = loneProcess.firstRuledOut(among: furthestEvents)
@@ -181,15 +172,18 @@ package final class CutSearch {
       if round & 63 == 0 && tracker.isStopped { return .stopped }
       if let halt { return halt }
       if tracker.history.isFull { tracker.collectHistory(keeping: [tracker.current] + levels[offset...].map(\.nodes)) }
-      if tracker.sweeper?.isDue == true, goal == nil { sweep() }
-      if !hasStalled, goal == nil, !isBreadthFirst, added.all - added.atProgress > thresholds.patience << (2 * restarts)
-      {
+      if tracker.sweeper?.isDue == true, goal == nil { freeValues() }
+      if !hasStalled, goal == nil, !isBreadthFirst, added.all - added.atProgress > guide.patience {
         hasStalled = true
         ruledOut = loneProcess.firstRuledOut(among: furthestEvents)
         if ruledOut != nil { return .stuck }
-        if confirmationStart == nil, restarts < Self.maxRestarts { startOver() }
+        if confirmationStart == nil, !repair(), guide.restart(stuckAt: furthestEvents) { startOver(from: lowest) }
       }
+      if guide.wantsRepair(at: deepest), goal == nil { _ = repair() }
       if isHasty, isTruncated, added.all - added.atProgress > thresholds.haste { return .needsCare }
+      if let memory, goal == nil, max(memory.misses, added.all / 4) > thresholds.sweepSteps * (deepest + 256) {
+        return .needsCare
+      }
 
       let confirmation = isFrugal && !isSurprised ? thresholds.frugalConfirmation : thresholds.confirmation
       if let start = confirmationStart, added.all - start > confirmation || nodeCount > limit / 2 {
@@ -197,7 +191,7 @@ package final class CutSearch {
         return .stuck
       }
 
-      let isCrowded = deepest - lowest > thresholds.window || nodeCount > limit / 2
+      let isCrowded = deepest - lowest > window || nodeCount > limit / 2
       if isCrowded, lowest < deepest, goal == nil, confirmationStart == nil {
         try settle()
       } else if nodeCount > limit || isTruncated && added.all - added.atProgress > 2 * limit {
@@ -217,31 +211,41 @@ package final class CutSearch {
 
   /// The events that could come next in the longest order so far.
   private var furthestEvents: [LoggedEvent] {
-    let nodes = level(deepest).nodes
-    return (0..<nodes.count).first { !nodes.note($0).isBroken }.map { events.next(at: cut(of: nodes[$0])) } ?? []
+    level(deepest).firstSound.map { events.next(at: cut(of: level(deepest).nodes[$0])) } ?? []
   }
+
+  /// How often `OrderRepair` has taken the search further, and how many steps a sweep has remembered.
+  package var shortcuts: (repairs: Int, rememberedSteps: Int) { (guide.repairCount, memory?.hits ?? 0) }
 
   /// The processes whose events the search has tried in more than one order.
   package var processesInOpenOrder: [String] { reordered.sorted().map { events.processes[$0].name } }
 
-  /// Forgets all levels but the oldest, whose nodes lead to them, and expands those nodes again.
-  private func startOver() {
-    demand.learn(from: furthestEvents)
-    restarts += 1
-    levels.removeLast(highest - lowest)
-    let first = level(lowest)
+  /// Returns whether the search now follows a better order.
+  private func repair() -> Bool {
+    guard let last = level(deepest).firstSound,
+      let kept = guide.repair(from: lowest, to: deepest, { sequence(through: ancestors(of: last)) })
+    else { return false }
+    startOver(from: lowest + kept, preferring: ancestors(of: last)[kept])
+    return true
+  }
+
+  /// Forgets the levels after one, whose nodes lead to them, and expands those nodes again.
+  private func startOver(from number: Int, preferring preferred: Int? = nil) {
+    nodeCount -= levels.suffix(highest - number).reduce(0) { $0 + $1.nodes.count }
+    openCount -= levels.suffix(highest - number + 1).reduce(0) { $0 + $1.open.count }
+    levels.removeLast(highest - number)
+    let first = level(number)
     first.open = []
     first.deferred = first.covered
-    nodeCount = first.nodes.count
-    openCount = 0
-    deepest = lowest
-    topOpen = lowest
-    topDeferred = lowest
+    deepest = number
+    topOpen = number
+    topDeferred = number
     added.atProgress = added.all
     hasStalled = false
     let covered = Set(first.covered)
-    for node in 0..<Int32(first.nodes.count) where !first.nodes.note(Int(node)).isBroken && !covered.contains(node) {
-      open(Task(node: node), at: lowest)
+    let nodes = (0..<first.nodes.count).filter { !first.nodes.note($0).isBroken && !covered.contains(Int32($0)) }
+    for node in nodes.filter({ $0 != preferred }) + nodes.filter({ $0 == preferred }) {
+      open(Task(node: Int32(node)), at: number)
     }
   }
 
@@ -281,7 +285,8 @@ package final class CutSearch {
     }
   }
 
-  private func sweep() {
+  private func freeValues() {
+    memory?.forget()
     var states = Array(trials.samples.joined()) + loneProcess.initialStates.allWords
     for level in levels[offset...] { states += level.nodes.allWords }
     let lines = events.processes.flatMap { $0.events.map(\.observation) }
@@ -327,7 +332,7 @@ package final class CutSearch {
     // The remaining events all block each other. Read the whole log before reporting that as an error.
     if candidates.isEmpty, number < events.count { throw NeedsWholeLog() }
     guard task.first >= 0 else {
-      if restarts % 2 == 1, !isSettling { demand.arrange(&candidates, in: state, at: cut) }
+      if !isSettling { guide.arrange(&candidates, in: state, at: cut, level: number) }
       return try takeFirst(from: node, at: number)
     }
 
@@ -402,7 +407,10 @@ package final class CutSearch {
 
     var reached = source
     if !event.isSkipped {
-      let stop = tracker.step(event, number: number + 1, from: source, into: targets)
+      let stop =
+        if let memory { memory.step(event, number: number + 1, from: source, into: targets) } else {
+          tracker.step(event, number: number + 1, from: source, into: targets)
+        }
       if let stop { halt = stop == .stopped ? .stopped : .tooMany }
       if let fault = tracker.lastError, firstError == nil { firstError = (fault.0, fault.1, event) }
       reached = targets
@@ -422,19 +430,19 @@ package final class CutSearch {
       scratch.update(from: reached[index], count: stateWords)
       trials.noteChange(by: event.process, from: origin, to: scratch)
       if next.isBroken, firstBroken == nil, !note.isBroken { firstBroken = (Int(next.broken), event) }
-      add(next, to: number + 1, brokenBy: note.isBroken ? level.breaks[node] : (event, number + 1))
+      add(next, to: number + 1, from: node, brokenBy: note.isBroken ? level.breaks[node] : (event, number + 1))
       if !next.isBroken { events.noteExplained(event) }
       fits = fits || !next.isBroken || goal != nil
     }
     for index in 0..<reached.count where covered?[index] == true {
       scratch.update(from: reached[index], count: stateWords)
-      add(reached.note(index), to: number + 1, isCovered: true, brokenBy: nil)
+      add(reached.note(index), to: number + 1, from: node, isCovered: true, brokenBy: nil)
     }
     return fits
   }
 
   private func add(
-    _ note: StateSet.Note, to number: Int, isCovered: Bool = false,
+    _ note: StateSet.Note, to number: Int, from parent: Int, isCovered: Bool = false,
     brokenBy cause: @autoclosure () -> (LoggedEvent?, Int)?
   ) {
     if number > highest { levels.append(newLevel()) }
@@ -449,6 +457,7 @@ package final class CutSearch {
     guard isNew else { return }
 
     level.nodes.setNode(note.node, of: node)
+    if node == before { level.parents.append(Int32(parent)) } else { level.parents[node] = Int32(parent) }
     nodeCount += level.nodes.count - before
     added.all += 1
     if note.isBroken {
@@ -485,11 +494,7 @@ package final class CutSearch {
     guard let level = spareLevels.popLast() else {
       return Level(StateSet(words: stateWords + cutWords, keyWords: tracker.merging.map { $0.width + cutWords } ?? 0))
     }
-    level.nodes.removeAll()
-    level.open.removeAll(keepingCapacity: true)
-    level.deferred.removeAll(keepingCapacity: true)
-    level.covered.removeAll(keepingCapacity: true)
-    if !level.breaks.isEmpty { level.breaks = [:] }
+    level.removeAll()
     return level
   }
 

@@ -14,18 +14,17 @@ final class DemandOrder {
   /// The most lines that are followed to judge one choice. It bounds the length of a queue that can be seen through.
   private static var horizon: Int { 256 }
 
-  private let tracker: LogTracker
+  private let steps: SingleSteps
   private let events: ConcurrentEvents
   /// By the first action that a line names.
   private var tallies: [Int?: Tally] = [:]
-  @exclusivity(unchecked) private var states: StateSet
-  @exclusivity(unchecked) private var reached: StateSet
+  /// The state in which the look ahead has arrived.
+  @exclusivity(unchecked) private var current: [UInt64]
 
   init(_ tracker: LogTracker, _ events: ConcurrentEvents) {
-    self.tracker = tracker
+    steps = SingleSteps(tracker)
     self.events = events
-    states = StateSet(words: tracker.system.layout.words)
-    reached = StateSet(words: tracker.system.layout.words)
+    current = Array(repeating: 0, count: tracker.system.layout.words)
   }
 
   /// Takes note of the events at which the search has got stuck.
@@ -62,16 +61,13 @@ final class DemandOrder {
   // MARK: Looking ahead
 
   private func start(with event: LoggedEvent, in state: UnsafePointer<UInt64>) -> Bool {
-    states.removeAll()
-    _ = states.insert(state)
+    for index in current.indices { current[index] = state[index] }
     return follow(event)
   }
 
   private func follow(_ event: LoggedEvent) -> Bool {
-    if event.isSkipped { return true }
-    guard tracker.tryOut(event.observation, from: states, into: reached, isLazy: true).count > 0 else { return false }
-    states.removeAll()
-    _ = states.insert(reached[0])
+    guard let next = steps.result(of: event, in: current) else { return false }
+    current.replaceSubrange(current.indices, with: next)
     return true
   }
 

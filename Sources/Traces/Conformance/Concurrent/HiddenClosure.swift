@@ -85,16 +85,6 @@ final class HiddenClosure {
   }
 
   private func everything(after start: StateSet) -> StateSet? {
-    let all = StateSet(words: sources.words)
-    for index in 0..<start.count { _ = all.insert(start[index]) }
-    var expanded = 0
-    while expanded < all.count {
-      guard all.count <= Self.maxStates, !tracker.isStopped else { return nil }
-      sources.removeAll()
-      for index in expanded..<all.count { _ = sources.insert(all[index]) }
-      expanded = all.count
-      for index in 0..<closure(of: sources).count { _ = all.insert(reached[index]) }
-    }
-    return all
+    start.closure(under: [()], atMost: Self.maxStates) { tracker.isStopped ? nil : closure(of: $1) }
   }
 }

@@ -52,22 +52,8 @@ final class LoneProcess {
   }
 
   private func closure(of start: StateSet, under entries: [Repertoire.Entry]) -> StateSet? {
-    let all = StateSet(words: start.words)
-    for index in 0..<start.count { _ = all.insert(start[index]) }
-    let frontier = StateSet(words: start.words)
-    var expanded = 0
-    while expanded < all.count {
-      frontier.removeAll()
-      for index in expanded..<all.count { _ = frontier.insert(all[index]) }
-      expanded = all.count
-      for entry in entries {
-        guard all.count <= Self.maxStates, let reached = results(of: entry.observation, from: frontier) else {
-          stepsLeft = 0
-          return nil
-        }
-        for index in 0..<reached.count { _ = all.insert(reached[index]) }
-      }
-    }
+    let all = start.closure(under: entries, atMost: Self.maxStates) { results(of: $0.observation, from: $1) }
+    if all == nil { stepsLeft = 0 }
     return all
   }
 }

@@ -57,7 +57,8 @@ extension FileCheck {
 
   func explain(_ name: String?, at token: String?, _ models: [ModelRunner.Model]) async throws {
     try await recordFirstAnswer(among: models, runner.kind) { compiled in
-      let explaining = Request.Explaining(code: try await compiled.code(), name: name, token: token)
+      let code = runner.file.marksConditions ? nil : try await compiled.code()
+      let explaining = Request.Explaining(code: code, name: name, token: token)
       let events = try await compiled.ask(.explain(compiled.subject, explaining))
       let reports = events.compactMap { if case .explained(let report) = $0 { report } else { nil } }
       return reports.isEmpty ? nil : .explained(reports, of: file.path)

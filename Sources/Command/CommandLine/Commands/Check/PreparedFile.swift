@@ -61,6 +61,8 @@ struct PreparedFile {
   private static func runner(for file: SpecificationFile, _ job: CheckJob) throws(CommandError)
     -> (ModelRunner, triesUnoptimized: Bool)
   {
+    var file = file
+    if case .explain(_?, _) = job.goal { file.marksConditions = file.usesCollections }
     var runner = try ModelRunner(
       file, optimization: job.optimization, kind: job.optionNeedingOptimization.map { _ in .optimized },
       purpose: job.optionNeedingOptimization, faults: job.faults, shownValues: job.shownValues, start: job.start,

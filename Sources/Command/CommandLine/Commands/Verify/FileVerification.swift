@@ -211,7 +211,7 @@ struct FileVerification {
     in report: inout VerificationReport, _ programs: Programs, _ subject: Request.Subject, _ log: Request.Log
   ) async {
     let candidates = (report.rejection?.candidates ?? []).enumerated().filter { $1.instance != nil }
-    guard !candidates.isEmpty, runner.kind == .optimized, Interrupts.count == 0,
+    guard !candidates.isEmpty, !file.marksConditions, runner.kind == .optimized, Interrupts.count == 0,
       let code = try? await programs.make(.ir, .quiet)
     else { return }
 

@@ -146,6 +146,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     do {
       var file = try SpecificationFile.file(at: path, with: compilation.companions, command: "verify")
       if let mapping { try file.addMapping(mapping) }
+      file.marksConditions = file.needsMarkedConditions
       let runner = try ModelRunner(file, optimization: compilation.optimization.value)
       try await FileVerification(runner: runner, options: self, reporter: reporter).run()
     } catch let error as CommandError {
