@@ -117,7 +117,7 @@ import Testing
   @Test func aWeakGuardIsFound() async throws {
     let finding = try await drive("if not action: reply['refuses'] = ['Grant']").report["finding"]
     #expect(finding["kind"] == "forbidden")
-    #expect(finding["details"][0].string?.contains(/^s\.waiting\.contains\(\w+\) is false with waiting: \{/) == true)
+    #expect(finding["details"].array.first?.string?.contains(/^s\.waiting\.contains\(\w+\) is false with waiting: \{/) == true)
   }
 
   @Test func hiddenStepsExplainAReply() async throws {

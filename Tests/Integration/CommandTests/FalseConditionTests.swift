@@ -54,7 +54,7 @@ import Testing
         }
       }
 
-      var properties: Properties<State> { Always("quiet") { s in s.replicas.count == 2 && s.owners.isEmpty } }
+      var properties: Properties<State> { Always("quiet") { s in s.replicas.count == 2 && s.replicas[0].phase != .leading } }
 
       static var models: Models { Model("two", Store()).mayStopAnywhere() }
     }
@@ -102,6 +102,6 @@ import Testing
     let token = try #require(search.output.firstMatch(of: /--replay (\w+)/)?.1)
     let outcome = try await workspace.run(
       "store.swift", "--why-not", "quiet", "--replay", String(token), "--optimize", "never")
-    #expect(outcome.output.contains("s.owners.isEmpty is false, line 47"), "\(outcome)")
+    #expect(outcome.output.contains("s.replicas[0].phase != .leading is false, line 47"), "\(outcome)")
   }
 }
