@@ -16,20 +16,18 @@ package final class LogVerification {
     /// Whether all events of several processes are read before any of them is checked.
     var isWhole: Bool = false
     var hasLeapDay: Bool = false
-    /// The lines at which a hasty search has got stuck. If they are nil, the search may be hasty.
+    /// The lines at which an earlier search has got stuck.
     var stuckAt: String?
+    var isHasty: Bool = true
     /// Whether hidden steps have to be taken as early as possible.
     var needsHiddenSteps: Bool = false
-    /// Whether a sweep of all orders has given up.
-    var isTooWide: Bool = false
+    /// Whether the search is a sweep of all orders. It is tried at most once.
+    var sweeps: Bool = false
+    var hasSwept: Bool = false
   }
 
-  /// A hasty or frugal `CutSearch` has got stuck at some lines, or a sweep has given up.
-  struct NeedsCare: Error {
-    let lines: String
-    let needsHiddenSteps: Bool
-    let isAfterSweep: Bool
-  }
+  /// A `CutSearch` has to be repeated in another way.
+  struct NeedsRepetition: Error { let manner: Manner }
 
   let follower: LogFollower
   let request: Request.Verification
@@ -84,10 +82,8 @@ package final class LogVerification {
       } catch is NeedsWholeLog where !manner.isWhole || shared.hasMissedLeapDay {
         next.isWhole = true
         next.hasLeapDay = shared.hasLeapDay
-      } catch let error as NeedsCare {
-        next.stuckAt = error.isAfterSweep ? manner.stuckAt : error.lines
-        next.isTooWide = manner.isTooWide || error.isAfterSweep
-        next.needsHiddenSteps = manner.needsHiddenSteps || error.needsHiddenSteps
+      } catch let error as NeedsRepetition {
+        next = error.manner
       }
       mapping = try interpreter()
       return try pass(groups, next)

@@ -48,24 +48,29 @@ final class ProcessVerification {
     var thresholds = pass.thresholds
     if manner.needsHiddenSteps || first != nil && events.count > thresholds.window { thresholds.isFrugal = false }
     // A sweep of all orders costs less than the tests of commutation only if steps are slow.
-    let sweeps =
-      manner.stuckAt != nil && !manner.isTooWide && tracker.options.hidden.limit == 0
+    let maySweep =
+      !manner.hasSwept && first == nil && tracker.options.hidden.limit == 0
       && thresholds.isFrugal ?? pass.follower.system.hasPooledValues
-    let method: CutSearch.Method =
-      isBreadthFirst ? .breadthFirst : sweeps ? .sweep : .depthFirst(isHasty: manner.stuckAt == nil && first == nil)
+    let depthFirst: CutSearch.Method = .depthFirst(isHasty: manner.isHasty && first == nil, yields: maySweep)
+    let method: CutSearch.Method = isBreadthFirst ? .breadthFirst : manner.sweeps ? .sweep : depthFirst
     let search = CutSearch(tracker, events, thresholds, method, usesTrials: !pass.request.triesAllOrders)
     var outcome = CutSearch.Outcome.stopped
     var impasse: Impasse?
     do {
       outcome = try search.run()
-      if outcome != .accepted && outcome != .needsCare { impasse = try search.impasse() }
+      if ![.accepted, .needsCare, .needsSweep].contains(outcome) { impasse = try search.impasse() }
     } catch is LogSource.Stopped { outcome = .stopped }
     if impasse == nil { search.adoptBest() }
     thresholds.noteSearch?(search.shortcuts)
     let nextLines = search.nextEvents.prefix(8).map { "\($0.file):\($0.line)" }.joined(separator: ", ")
-    if outcome == .needsCare {
-      throw LogVerification.NeedsCare(
-        lines: nextLines, needsHiddenSteps: search.needsCoveredNodes, isAfterSweep: method == .sweep)
+    if outcome == .needsCare || outcome == .needsSweep {
+      var next = manner
+      if !manner.sweeps { next.stuckAt = nextLines }
+      if !manner.sweeps, outcome == .needsCare { next.isHasty = false }
+      next.needsHiddenSteps = manner.needsHiddenSteps || search.needsCoveredNodes
+      next.sweeps = maySweep
+      next.hasSwept = true
+      throw LogVerification.NeedsRepetition(manner: next)
     }
     pass.noteUnchecked(
       search.eventsLeft.lazy.filter { !$0.isSkipped && $0 !== impasse?.blamed }.map { ($0.file, $0.observation) })

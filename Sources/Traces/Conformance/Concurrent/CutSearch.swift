@@ -12,14 +12,15 @@ import DistCheckSystem
 /// If an event commutes with all events that can come before it, one order is enough (see `CommutationTrials`). Before
 /// the search gives up, it spends a limited amount of work on the orders that it skipped for that reason.
 ///
-/// If the search *stalls*, it asks `LoneProcess` whether the log is invalid, and then `OrderGuide` for a better order.
+/// If the search *stalls*, it asks `OrderGuide` for a better order, and `LoneProcess` whether the log is invalid.
 ///
 /// A step on Swift's collections costs about thirty times as much as one on bounded types, so such a search is *frugal*.
 /// It puts hidden steps off (see `HiddenClosure`), trusts pairs of events that have often commuted (see `PairRecord`),
 /// and stops retrying skipped orders early if they lead to nothing new.
 package final class CutSearch {
   package enum Method: Equatable {
-    case depthFirst(isHasty: Bool)
+    /// If `yields` is set, the search ends with `needsSweep` at the first stall that no repair resolves.
+    case depthFirst(isHasty: Bool, yields: Bool)
     case breadthFirst
     /// Breadth-first with a `StepMemory`. It ends with `needsCare` once it is clear that the orders are too many.
     case sweep
@@ -33,6 +34,7 @@ package final class CutSearch {
     case stopped
     /// A hasty or frugal search has got stuck, and may need the nodes that it has dropped. Or a sweep has given up.
     case needsCare
+    case needsSweep
   }
 
   typealias Level = CutLevel
@@ -47,6 +49,7 @@ package final class CutSearch {
   private let isBreadthFirst: Bool
   private let usesTrials: Bool
   private let isHasty: Bool
+  private let yields: Bool
   private let memory: StepMemory?
   private let window: Int
   let isFrugal: Bool
@@ -81,6 +84,7 @@ package final class CutSearch {
 
   /// Whether the search has stalled since the last increase of `deepest`.
   @exclusivity(unchecked) private var hasStalled = false
+  @exclusivity(unchecked) private var workAtProgress: Int = 0
   @exclusivity(unchecked) private var reordered: Set<Int> = []
   /// An event that fits no order. It ends the search.
   private(set) var ruledOut: LoggedEvent?
@@ -117,7 +121,8 @@ package final class CutSearch {
     self.thresholds = thresholds
     isBreadthFirst = method == .breadthFirst || method == .sweep
     self.usesTrials = usesTrials && method != .sweep
-    isHasty = method == .depthFirst(isHasty: true)
+    isHasty = if case .depthFirst(true, _) = method { true } else { false }
+    yields = if case .depthFirst(_, true) = method { true } else { false }
     memory = method == .sweep ? StepMemory(tracker, slots: thresholds.rememberedSteps) : nil
     // A sweep never returns to an old level, and keeps some only for its report.
     window = method == .sweep ? min(512, thresholds.window) : thresholds.window
@@ -173,13 +178,7 @@ package final class CutSearch {
       if let halt { return halt }
       if tracker.history.isFull { tracker.collectHistory(keeping: [tracker.current] + levels[offset...].map(\.nodes)) }
       if tracker.sweeper?.isDue == true, goal == nil { freeValues() }
-      if !hasStalled, goal == nil, !isBreadthFirst, added.all - added.atProgress > guide.patience {
-        hasStalled = true
-        ruledOut = loneProcess.firstRuledOut(among: furthestEvents)
-        if ruledOut != nil { return .stuck }
-        if confirmationStart == nil, !repair(), guide.restart(stuckAt: furthestEvents) { startOver(from: lowest) }
-      }
-      if guide.wantsRepair(at: deepest), goal == nil { _ = repair() }
+      if goal == nil, !isBreadthFirst, let outcome = reconsiderOrder() { return outcome }
       if isHasty, isTruncated, added.all - added.atProgress > thresholds.haste { return .needsCare }
       if let memory, goal == nil, max(memory.misses, added.all / 4) > thresholds.sweepSteps * (deepest + 256) {
         return .needsCare
@@ -220,13 +219,26 @@ package final class CutSearch {
   /// The processes whose events the search has tried in more than one order.
   package var processesInOpenOrder: [String] { reordered.sorted().map { events.processes[$0].name } }
 
-  /// Returns whether the search now follows a better order.
-  private func repair() -> Bool {
+  /// Acts on the guide's advice if the search makes no progress. Returns an outcome if the search should end.
+  private func reconsiderOrder() -> Outcome? {
+    if confirmationStart == nil, guide.wantsRepair(at: deepest, after: tracker.matcher.work - workAtProgress) {
+      repair()
+    }
+    guard !hasStalled, added.all - added.atProgress > guide.patience else { return nil }
+    hasStalled = true
+    ruledOut = loneProcess.firstRuledOut(among: furthestEvents)
+    if ruledOut != nil { return .stuck }
+    guard confirmationStart == nil else { return nil }
+    if yields { return .needsSweep }
+    if guide.restart(stuckAt: furthestEvents) { startOver(from: lowest) }
+    return nil
+  }
+
+  private func repair() {
     guard let last = level(deepest).firstSound,
       let kept = guide.repair(from: lowest, to: deepest, { sequence(through: ancestors(of: last)) })
-    else { return false }
+    else { return }
     startOver(from: lowest + kept, preferring: ancestors(of: last)[kept])
-    return true
   }
 
   /// Forgets the levels after one, whose nodes lead to them, and expands those nodes again.
@@ -240,8 +252,7 @@ package final class CutSearch {
     deepest = number
     topOpen = number
     topDeferred = number
-    added.atProgress = added.all
-    hasStalled = false
+    noteProgress()
     let covered = Set(first.covered)
     let nodes = (0..<first.nodes.count).filter { !first.nodes.note($0).isBroken && !covered.contains(Int32($0)) }
     for node in nodes.filter({ $0 != preferred }) + nodes.filter({ $0 == preferred }) {
@@ -474,12 +485,17 @@ package final class CutSearch {
     if number >= deepest, confirmationStart != nil, !isKnown(node, at: number) { isSurprised = true }
     if number > deepest {
       deepest = number
-      added.atProgress = added.all
-      hasStalled = false
+      noteProgress()
       confirmationStart = nil
     }
     if number == events.count && events.isComplete { found = (number, node) }
     open(Task(node: Int32(node)), at: number)
+  }
+
+  private func noteProgress() {
+    added.atProgress = added.all
+    workAtProgress = tracker.matcher.work
+    hasStalled = false
   }
 
   /// Whether hidden steps lead to a node from the first one of its level. Without a limit they would lead to any state

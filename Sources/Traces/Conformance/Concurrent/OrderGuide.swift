@@ -2,7 +2,7 @@
 ///
 /// The first choice is the order of the timestamps. When the search stalls, the guide asks `OrderRepair` for a longer
 /// order. If that fails, the search starts over with four times the patience, in turn by `DemandOrder` and by the
-/// timestamps, so that neither way can delay the other much.
+/// earlier order, so that neither way can delay the other much.
 final class OrderGuide {
   private static var maxRestarts: Int { 4 }
   /// How many further events one repair may order.
@@ -19,6 +19,7 @@ final class OrderGuide {
   /// The order of the latest repair, and the level at which it begins.
   @exclusivity(unchecked) private var script: [LoggedEvent] = []
   @exclusivity(unchecked) private var scriptStart: Int = 0
+  @exclusivity(unchecked) private var followsScript: Bool = false
   /// The deepest level that a repair has reached, and whether it could have gone on.
   @exclusivity(unchecked) private var repaired: (level: Int, isUnhindered: Bool) = (-1, false)
   /// After each poor repair in a row, twice as many stalls pass without one.
@@ -36,12 +37,14 @@ final class OrderGuide {
   /// The number of search nodes without progress after which the search has stalled.
   var patience: Int { firstPatience << (2 * restarts) }
 
-  /// Whether the search has used up an order that can be continued.
-  func wantsRepair(at level: Int) -> Bool { repaired.isUnhindered && level >= repaired.level }
+  /// Whether the search has used up an order that can be continued, or has tried many steps at a new dead end.
+  func wantsRepair(at level: Int, after steps: Int) -> Bool {
+    steps > 4 * firstPatience ? level > repaired.level : repaired.isUnhindered && level >= repaired.level
+  }
 
   /// Moves the most promising candidate to the front.
   func arrange(_ candidates: inout [LoggedEvent], in state: UnsafePointer<UInt64>, at cut: Cut, level: Int) {
-    if script.indices.contains(level - scriptStart),
+    if followsScript, script.indices.contains(level - scriptStart),
       let index = candidates.firstIndex(where: { $0 === script[level - scriptStart] })
     {
       candidates.insert(candidates.remove(at: index), at: 0)
@@ -55,11 +58,9 @@ final class OrderGuide {
   /// - Parameter start: The level at which that order begins.
   /// - Returns: The number of its events that the better order keeps, or nil if there is none.
   func repair(from start: Int, to end: Int, _ longest: () -> EventSequence) -> Int? {
-    let isContinuation = wantsRepair(at: end)
-    repaired.isUnhindered = false
-    guard isContinuation || end > repaired.level else { return nil }
+    repaired = (end, false)
     stallsUntilRepair -= 1
-    guard isContinuation || stallsUntilRepair < 0 else { return nil }
+    guard stallsUntilRepair < 0 else { return nil }
 
     let old = longest()
     let new = OrderRepair(old, tracker, events).longestOrder(upTo: old.count + Self.horizon)
@@ -67,11 +68,12 @@ final class OrderGuide {
     poorRepairs = new.isUnhindered || gain >= Self.minGain ? 0 : min(poorRepairs + 1, 20)
     stallsUntilRepair = 1 << poorRepairs - 1
     repaired = (end + max(0, gain), new.isUnhindered && gain == Self.horizon)
+    script = new.events
+    scriptStart = start
+    followsScript = gain > 0 || followsScript
     guard gain > 0 else { return nil }
 
     repairCount += 1
-    script = new.events
-    scriptStart = start
     return zip(old.events, script).prefix { $0 === $1 }.count
   }
 
@@ -80,8 +82,7 @@ final class OrderGuide {
     guard restarts < Self.maxRestarts else { return false }
     demand.learn(from: stuck)
     restarts += 1
-    // An order that has carried the search far is better than any other way to get there.
-    if poorRepairs > 0 { script = [] }
+    followsScript = restarts % 2 == 0
     return true
   }
 }
