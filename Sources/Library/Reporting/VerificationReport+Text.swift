@@ -186,7 +186,7 @@ extension VerificationReport.Rejection {
 extension VerificationReport.Candidate {
   /// The condition that is false, the values that it has read, and the steps that have last changed them.
   package func guardLines(naming name: (VerificationReport.Step) -> String) -> [String] {
-    guard let condition else { return [] }
+    guard let condition else { return remedy.map { ["it would be enabled if \(cut($0))"] } ?? [] }
     let read = values.isEmpty ? "" : " with " + values.prefix(6).map(cut).joined(separator: ", ")
     return ["\(cut(condition)) is false\(read)"]
       + changesOfValues.prefix(6).map { change in

@@ -189,6 +189,8 @@ package struct VerificationReport: Codable, Equatable, Sendable {
     /// that the condition read.
     package var condition: String?
     package var values: [String] = []
+    /// What would enable the step, worded to follow "if". It is shown if there is no condition.
+    var remedy: String?
     /// The steps that have last changed some parts of the state. Only `changesOfValues` is shown.
     var changes: [Change] = []
     /// If the step has no instance, sentences that say which of its arguments is to blame.
@@ -291,6 +293,7 @@ extension VerificationReport.Rejection {
       result.details = candidate.details
       result.condition = candidate.condition
       result.values = candidate.values
+      result.remedy = candidate.remedy
       result.changes = candidate.changes.map { .init(path: $0.path, step: located($0.step)) }
       result.fileName = candidate.location?.file.split(separator: "/").last.map(String.init)
       return result

@@ -76,7 +76,7 @@ package final class Explainer: GuardReader {
     // The interpreter records only computed Booleans, so it misses a guard that just reads a stored Boolean.
     let condition = lastCondition ?? source.guardCondition(after: action.location.line)
     guard let condition else {
-      return Reason(line: action.location.line, column: 1, condition: "the action's implicit condition")
+      return Reason(line: action.location.line, column: 1, condition: WatchedCondition.implicit)
     }
     return reason(of: condition, arguments: arguments(of: action, ordinal, words))
   }

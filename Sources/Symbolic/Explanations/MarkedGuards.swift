@@ -7,34 +7,45 @@ package struct MarkedGuards: GuardReader {
 
   private let system: TransitionSystem
   private let code: NativeCode
+  /// Some states whose values may show what a condition depends on.
+  private let samples: [[UInt64]]
 
   package init(_ system: TransitionSystem) {
     self.system = system
     code = NativeCode(system)
+    samples = code.reachedStates(atMost: 200) { false }
   }
 
   package func reason(_ action: ActionTable, _ ordinal: Int, isDisabledIn words: [UInt64]) -> Reason? {
-    guard let conditions = conditions(disabling: action, ordinal, in: words) else { return nil }
+    guard isDisabled(action, ordinal, in: words) else { return nil }
+    guard let last = ConditionWatch.falseCondition(in: { _ = try? code.successor(of: words, action, ordinal) }) else {
+      return unmarked(action)
+    }
     let process = words.withUnsafeBytes { action.arguments($0.baseAddress!, ordinal).first }
-    return reason(among: conditions, in: words, process: process) ?? unmarked(action)
+    var reads = reads(of: last, in: words, process: process)
+    if let index = system.actions.firstIndex(where: { $0.name == action.name && $0.location == action.location }) {
+      let trials = GuardTrials(system, Path.Choice(action: index, ordinal: ordinal), in: words, after: samples)
+      reads = trials.values(of: last, named: reads)
+    }
+    return Reason(line: last.line, column: last.column, condition: last.text, values: reads.map(\.text))
   }
 
   package func reason(_ predicate: @escaping (UnsafeRawPointer) -> Bool, isFalseIn words: [UInt64])
     throws(ExplanationError) -> Reason?
   {
     if (try? code.holds(predicate, in: words)) == true { return nil }
-    let conditions = ConditionWatch.conditions { _ = try? code.holds(predicate, in: words) }
-    guard let reason = reason(among: conditions, in: words, process: nil) else {
+    guard let last = ConditionWatch.falseCondition(in: { _ = try? code.holds(predicate, in: words) }) else {
       throw ExplanationError(reason: "the property is false, but its conditions cannot be told apart")
     }
-    return reason
+    let values = reads(of: last, in: words, process: nil).map(\.text)
+    return Reason(line: last.line, column: last.column, condition: last.text, values: values)
   }
 
   package func conditions(of action: ActionTable, _ ordinal: Int, in words: [UInt64]) -> (isEnabled: Bool, [Reason]) {
-    let disabling = conditions(disabling: action, ordinal, in: words)
-    let all = disabling ?? watch(action, ordinal, in: words)
+    let isDisabled = isDisabled(action, ordinal, in: words)
+    let all = ConditionWatch.conditions { _ = try? code.successor(of: words, action, ordinal) }
     let reasons = all.map { Reason(line: $0.line, column: $0.column, condition: $0.text) }
-    return (disabling == nil, reasons + (disabling != nil && all.last?.holds != false ? [unmarked(action)] : []))
+    return (!isDisabled, reasons + (isDisabled && all.last?.holds != false ? [unmarked(action)] : []))
   }
 
   package func conflict(of action: ActionTable, in states: [[UInt64]], isStopped: () -> Bool) -> [String] { [] }
@@ -44,22 +55,13 @@ package struct MarkedGuards: GuardReader {
     Reason(line: action.location.line, column: 1, condition: "the action's condition")
   }
 
-  /// Nil if the instance is enabled or fails.
-  private func conditions(disabling action: ActionTable, _ ordinal: Int, in words: [UInt64]) -> [WatchedCondition]? {
-    do { return try code.successor(of: words, action, ordinal) == nil ? watch(action, ordinal, in: words) : nil } catch
-    {
-      return nil
-    }
+  /// An instance that fails is not disabled.
+  private func isDisabled(_ action: ActionTable, _ ordinal: Int, in words: [UInt64]) -> Bool {
+    do { return try code.successor(of: words, action, ordinal) == nil } catch { return false }
   }
 
-  private func watch(_ action: ActionTable, _ ordinal: Int, in words: [UInt64]) -> [WatchedCondition] {
-    ConditionWatch.conditions { _ = try? code.successor(of: words, action, ordinal) }
-  }
-
-  private func reason(among conditions: [WatchedCondition], in words: [UInt64], process: Value?) -> Reason? {
-    guard let last = conditions.last, !last.holds else { return nil }
+  private func reads(of condition: WatchedCondition, in words: [UInt64], process: Value?) -> [WatchedCondition.Read] {
     let state = (system.ownLayout ?? system.layout).value(at: words)
-    let values = last.values(in: state, shown: state, process: process).map { "\($0.path): \($0.value)" }
-    return Reason(line: last.line, column: last.column, condition: last.text, values: values)
+    return condition.reads(in: state, shown: state, process: process)
   }
 }

@@ -88,6 +88,9 @@ struct SpecificationSource {
     // If a closing brace or another action comes first, the closure does not belong to this action.
     let head = String(decoding: text[lineStarts[line - 1]..<open], as: UTF8.self)
     if head.contains("}") || head.split(separator: "Action(", omittingEmptySubsequences: false).count > 2 { return nil }
+    // The only closure of a line is its effect.
+    let after = unmatched("}", "{", from: open + 1, by: 1).map { skippingSpace($0 + 1) } ?? text.count
+    if head.contains("Line(") || head.contains("Receive("), !text[after...].starts(with: "then".utf8) { return nil }
     let start = text[bodyStart(after: open)...].firstIndex { $0 != 32 && $0 != 10 } ?? open
     return condition(around: start)
   }

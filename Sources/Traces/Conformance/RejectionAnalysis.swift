@@ -12,8 +12,8 @@ final class RejectionAnalysis {
 
   private let tracker: LogTracker
   private let observation: Observation
-  /// For each disabled step, its state, and the paths of the values that explain it.
-  private var explained: [String: (state: [UInt64], paths: [String])] = [:]
+  /// For each disabled step, where it was first found, and its false condition if that is known.
+  private var explained: [String: (state: [UInt64], choice: Path.Choice, condition: WatchedCondition?)] = [:]
   private(set) var disabledInstances: [String: (state: [UInt64], choice: Path.Choice)] = [:]
 
   init(_ tracker: LogTracker, _ observation: Observation) {
@@ -34,7 +34,7 @@ final class RejectionAnalysis {
     }
     let behaviour = tracker.lastSteps(count: tracker.maxTracedSteps)
     for index in candidates.indices.prefix(Self.maxCandidates) where candidates[index].reason == .notEnabled {
-      candidates[index].changes = changes(behind: candidates[index], first: behaviour)
+      explainGuard(of: &candidates[index], first: behaviour)
     }
     let allowed = allowedSteps()
     return Rejection(
@@ -221,27 +221,34 @@ final class RejectionAnalysis {
   private func disabled(_ choice: Path.Choice, in state: [UInt64], title: String) -> Rejection.Candidate {
     let action = tracker.system.actions[choice.action]
     var candidate = Rejection.Candidate(title: title, reason: .notEnabled, location: action.location)
-    let shownLayout = tracker.shown.ownLayout ?? tracker.shown.layout
-    var paths: [String]?
-    let conditions = ConditionWatch.conditions { [tracker] in _ = tracker.matcher.successor(of: state, choice) }
-    if let last = conditions.last, !last.holds {
-      let values = last.values(
-        in: (tracker.system.ownLayout ?? tracker.system.layout).value(at: state), shown: shownLayout.value(at: state),
-        process: unlessFailing { action.arguments(state, choice.ordinal) }?.first)
-      candidate.condition = last.text
-      candidate.values = values.map { "\($0.path): \($0.value)" }
-      paths = values.map(\.path)
-    }
-    if explained[candidate.key] == nil { explained[candidate.key] = (state, paths ?? shownLayout.pathsOfParts) }
+    let condition = ConditionWatch.falseCondition { [tracker] in _ = tracker.matcher.successor(of: state, choice) }
+    candidate.condition = condition?.text
+    if explained[candidate.key] == nil { explained[candidate.key] = (state, choice, condition) }
     return candidate
   }
 
   /// - Parameter first: The steps that lead to the first state.
-  private func changes(behind candidate: Rejection.Candidate, first: [LogTracker.TakenStep]) -> [Rejection.Change] {
-    guard let (state, paths) = explained[candidate.key], let index = tracker.current.index(of: state) else { return [] }
+  private func explainGuard(of candidate: inout Rejection.Candidate, first: [LogTracker.TakenStep]) {
+    guard let (state, choice, condition) = explained[candidate.key], let index = tracker.current.index(of: state)
+    else { return }
     let steps = index == 0 ? first : tracker.lastSteps(to: index, count: tracker.maxTracedSteps)
+    let earlier = steps.map(\.before)
+    let trials = GuardTrials(tracker.shown, choice, in: state, after: earlier.suffix(LogTracker.shownSteps))
     let layout = tracker.shown.ownLayout ?? tracker.shown.layout
-    return layout.lastChanges(of: paths, in: steps.map(\.before) + [state]).map {
+
+    var paths = layout.pathsOfParts
+    if let condition {
+      let named = condition.reads(
+        in: (tracker.system.ownLayout ?? tracker.system.layout).value(at: state), shown: layout.value(at: state),
+        process: unlessFailing { [tracker] in tracker.system.actions[choice.action].arguments(state, choice.ordinal) }?
+          .first)
+      let reads = trials.values(of: condition, named: named)
+      candidate.values = reads.map(\.text)
+      paths = reads.map(\.path)
+    } else {
+      candidate.remedy = trials.remedy
+    }
+    candidate.changes = layout.lastChanges(of: paths, in: earlier + [state]).map {
       Rejection.Change(path: $0.path, step: describe(steps[$0.step]))
     }
   }

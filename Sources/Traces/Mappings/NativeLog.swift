@@ -26,7 +26,8 @@ package final class NativeLog: LogInterpreter {
 
   private let system: TransitionSystem
   private let stateParts: StateParts
-  private var numbers: [String: Int] = [:]
+  /// A handler is several actions with one name if several roles call it.
+  private var numbers: [String: [Int]] = [:]
   /// For each finite parameter type, the ordinals of its values, keyed by their JSON text.
   private var ordinals: [ObjectIdentifier: [String: Int]] = [:]
   private var layouts: [ObjectIdentifier: Layout] = [:]
@@ -38,7 +39,7 @@ package final class NativeLog: LogInterpreter {
   package init(_ system: TransitionSystem) {
     self.system = system
     stateParts = StateParts(system)
-    for (index, action) in system.actions.enumerated() { numbers[action.name] = index }
+    for (index, action) in system.actions.enumerated() { numbers[action.name, default: []].append(index) }
     let parts = system.layout.value(at: system.initialStates[0]).parts()
     paths = Set(parts.map(\.path))
     absent = parts.filter { $0.value == .absent }.flatMap { [$0.path + ".", $0.path + "["] }
@@ -65,12 +66,20 @@ package final class NativeLog: LogInterpreter {
     }
 
     let name = try line["action"].string
-    guard let number = numbers[name] else {
+    guard let named = numbers[name] else {
       throw line["action"].error("\"\(name)\" is not one of \(system.actionNames.joined(separator: ", "))")
     }
-    var pattern = StepPattern(action: number)
-    if line["args"].isPresent { try addArguments(line["args"], number, &pattern, &event) }
-    event.observation.alternatives = [[pattern]]
+    var patterns: [StepPattern] = []
+    var failure: (any Error)?
+    for number in named {
+      var pattern = StepPattern(action: number)
+      do {
+        if line["args"].isPresent { try addArguments(line["args"], number, &pattern, &event) }
+        patterns.append(pattern)
+      } catch { failure = error }
+    }
+    if patterns.isEmpty, let failure { throw failure }
+    event.observation.alternatives = patterns.map { [$0] }
     if line["changes"].isPresent { try addChanges(line["changes"], isBefore: false, &event) }
   }
 
@@ -79,16 +88,19 @@ package final class NativeLog: LogInterpreter {
   ) throws {
     let types = system.actions[number].parameterTypes
     let elements = try value.elements
-    // Allow extra arguments after the action's parameters. They can say that a message stays in the network and, in a
-    // probabilistic model, which random values were drawn.
-    guard elements.count <= types.count + (system.hasChance ? 2 : 1) else {
+    // Allow extra arguments after the action's parameters. They can say that a message stays in the network, that a request
+    // comes too late and, in a probabilistic model, which random values were drawn.
+    let isLate = try elements.dropFirst(types.count).first?.json == JSON(Value.lateRequest)
+    guard elements.count <= types.count + (system.hasChance || isLate ? 2 : 1) else {
       throw value.error("too many arguments: \(system.actions[number].name) has \(counted(types.count, "parameter"))")
     }
     // For a fault, the extra argument names the lost message, or says that a message stays in the network.
-    if elements.count > types.count, system.actions[number].fault != nil, !system.hasChance {
+    // A further argument also tells apart the actions of one name.
+    let isAmbiguous = numbers[system.actions[number].name]?.count != 1
+    if elements.count > types.count, system.actions[number].fault != nil || isAmbiguous, !system.hasChance {
       let arguments = system.actions[number].arguments
-      let last = try elements[types.count].json
-      pattern.admits = { arguments($0, $1.ordinal).dropFirst(types.count).map { JSON($0) } == [last] }
+      let rest = try elements.dropFirst(types.count).map { try $0.json }
+      pattern.admits = { arguments($0, $1.ordinal).dropFirst(types.count).map { JSON($0) } == rest }
     }
 
     for (index, element) in elements.prefix(types.count).enumerated() {

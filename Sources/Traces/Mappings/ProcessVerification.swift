@@ -82,7 +82,9 @@ final class ProcessVerification {
 
     isFollowing = false
     do {
-      if outcome == .stuck { try events.confirmRejection(relyingOnRepertoire: impasse?.isRuledOut == true) }
+      if outcome == .stuck {
+        try events.confirmRejection(ruledOut: impasse?.isRuledOut == true ? impasse?.blamed : nil)
+      }
     } catch is LogSource.Stopped { outcome = .stopped }
     noteOrder(of: events, isRejected: impasse != nil)
     if pass.request.countsCoverage { tracker.noteCoverageOfBehaviour() }

@@ -23,8 +23,8 @@ import Testing
         var votes: Set<Int> = []
         var isOpen = true
         var hasQuorum: Bool { 2 * votes.count > replicas.count }
+        subscript(_ r: Int) -> Replica { replicas[r] }
       }
-
       var actions: Actions<State> {
         Action("Vote", for: 0..<2) { s, r in s.votes.insert(r) }
         Action("Bump", for: 0..<2) { s, r in s.replicas[r].epoch < 2 } then: { s, r in s.replicas[r].epoch += 1 }
@@ -36,13 +36,14 @@ import Testing
           s.replicas[r].phase = .leading
         }
         Action("Own", for: ["a", "b"], 0..<2) { s, key, r in
-          let replica = s.replicas[r]
+          let replica = s[r]
           if s.owners[key] != nil { return false }
           guard case .leading = replica.phase, replica.log.isEmpty || !s.isOpen else { return false }
           return key != "b"
         } then: { s, key, r in
           s.owners[key] = r
         }
+        Action("Rest") { s in s.replicas.allSatisfy { $0.epoch < 2 } } then: { _ in }
         Action("Drop", for: ["a", "b"]) { s, key in
           guard let owner = s.owners[key] else { return false }
           switch s.replicas[owner].phase {
@@ -69,15 +70,18 @@ import Testing
       replicas[1].epoch was last changed at line 4, by Bump(1)
       """
     ),
-    ("Bump 1; Vote 0; Lead 1 1", "s.hasQuorum is false with votes: {0}, replicas: "),
+    ("Bump 1; Vote 0; Lead 1 1", "s.hasQuorum is false with votes: {0}"),
     ("Close; Vote 0; Close", "$0.isOpen is false with isOpen: false\nisOpen was last changed at line 1, by Close"),
+    (
+      "Bump 1; Bump 1; Bump 0; Rest", "is false with replicas[1].epoch: 2\nreplicas[1].epoch was last changed at line 2"
+    ),
     ("Own a 1", "case .leading = replica.phase is false with replicas[1].phase: idle\nEnabled"),
     ("Bump 1; Vote 0; Vote 1; Lead 1 1; Own b 1", "key != \"b\" is false\n"),
     (
       "Bump 1; Vote 0; Vote 1; Lead 1 1; Own a 1; Own a 0",
       "!(s.owners[key] != nil) is false with owners[\"a\"]: 1\nowners[\"a\"] was last changed at line 5"
     ),
-    ("Bump 1; Vote 0; Vote 1; Lead 1 1; Own a 1; Drop b", "let owner = s.owners[key] is false with owners[\"b\"]: nil"),
+    ("Bump 1; Vote 0; Vote 1; Lead 1 1; Own a 1; Drop b", "s.owners[key] != nil is false with owners[\"b\"]: nil"),
     (
       "Bump 1; Vote 0; Vote 1; Lead 1 1; Own a 1; Drop a", "the guard is false with owners[\"a\"]: 1, replicas[1].phase"
     ),
@@ -102,6 +106,6 @@ import Testing
     let token = try #require(search.output.firstMatch(of: /--replay (\w+)/)?.1)
     let outcome = try await workspace.run(
       "store.swift", "--why-not", "quiet", "--replay", String(token), "--optimize", "never")
-    #expect(outcome.output.contains("s.replicas[0].phase != .leading is false, line 47"), "\(outcome)")
+    #expect(outcome.output.contains("s.replicas[0].phase != .leading is false, line 48"), "\(outcome)")
   }
 }

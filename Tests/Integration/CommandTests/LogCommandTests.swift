@@ -21,6 +21,32 @@ import Testing
     ("ring-election", ""), ("raft", ""),
   ]
 
+  @Test func aHandlerThatTwoRolesCall() async throws {
+    try workspace.write(
+      "callers.swift",
+      """
+      import DistCheck
+      struct Callers: Specification {
+        typealias Reader = ID<Readers, 2>
+        struct State: Variables {
+          var reader = Reader.Processes<NoLocals>(), writer = Single.Processes<NoLocals>()
+          var server = Single.Processes<NoLocals>(), set = Method<Single, 6, Bool, Void>()
+        }
+        var actions: Actions<State> {
+          Role(\\.reader) { Call("read", to: \\.set, attempts: 1) { s, me in false } }
+          Role(\\.writer) { Call("write", to: \\.set, attempts: 1) { s, me in true } }
+          Role(\\.server) { Handle("set", \\.set) { s, me, _ in } }
+        }
+        static var models: Models { Model("all", Callers()) }
+      }
+      """)
+    for seed in 1...4 {
+      let outcome = try await shell(
+        #""$distcheck" log callers.swift --seed \#(seed) > log.ndjson && "$distcheck" verify callers.swift log.ndjson"#)
+      #expect(outcome.code == 0, "\(outcome)")
+    }
+  }
+
   /// Both strategies accept a generated log. A mutated log gets the verdict that it declares.
   @Test(arguments: Scale.first(1, of: models)) func writtenLogs(name: String, model: String) async throws {
     let specification = Self.specification(name)

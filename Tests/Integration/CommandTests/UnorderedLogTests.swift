@@ -52,6 +52,14 @@ import Testing
     #expect(outcome.code == 12 && outcome.output.contains("rejected at 1.log:391"), "\(outcome)")
   }
 
+  /// The damaged line may be the one that takes the lock.
+  @Test func aLostLineKeepsALineFromBeingRuledOut() async throws {
+    var logs = (1..<3).map { n in (0..<200).flatMap { _ in ["Lock n=\(n)", "Unlock n=\(n)"] } }
+    logs[1].insert("Lock n=\"0", at: 398)
+    let outcome = try await verify([["Unlock n=0"]] + logs)
+    #expect(outcome.code == 20, "\(outcome)")
+  }
+
   @Test func aLineIsNotCalledRejectedWithoutAVerdict() async throws {
     let pushes = [0, 1].map { parity in (0..<40).map { "Push n=\(2 * $0 + parity)" } }
     let outcome = try await verify(pushes + [["Pop n=99"]])

@@ -20,14 +20,13 @@ struct SourceWord {
       var startsLine = false
       var isBlank = true
       while end < token.offset {
-        if isBlank, bytes[end] > UInt8(ascii: " ") {
+        let next = isBlank ? endOfComment(at: end, in: bytes) ?? end + 1 : end + 1
+        if isBlank, next == end + 1, bytes[end] > UInt8(ascii: " ") {
           isBlank = false
-          if bytes[end] != UInt8(ascii: "/") {
-            words.append(SourceWord(text: string, startsLine: startsLine, token: index))
-          }
+          words.append(SourceWord(text: string, startsLine: startsLine, token: index))
         }
-        if bytes[end] == UInt8(ascii: "\n") { startsLine = true }
-        end += 1
+        if bytes[end..<next].contains(UInt8(ascii: "\n")) { startsLine = true }
+        end = min(next, token.offset)
       }
 
       switch bytes[end] {
@@ -40,6 +39,22 @@ struct SourceWord {
       end += token.text.utf8.count
     }
     return words
+  }
+
+  /// Nil if no comment begins there.
+  private static func endOfComment(at start: Int, in bytes: [UInt8]) -> Int? {
+    if bytes[start...].starts(with: "//".utf8) {
+      return bytes[start...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count
+    }
+    guard bytes[start...].starts(with: "/*".utf8) else { return nil }
+    var depth = 0
+    var index = start
+    repeat {
+      let change = bytes[index...].starts(with: "/*".utf8) ? 1 : bytes[index...].starts(with: "*/".utf8) ? -1 : 0
+      depth += change
+      index += change == 0 ? 1 : 2
+    } while depth > 0 && index < bytes.count
+    return index
   }
 
   var isName: Bool { text.first.map { $0.isLetter || $0 == "_" } ?? false }

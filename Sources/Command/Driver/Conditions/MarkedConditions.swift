@@ -12,6 +12,8 @@ struct MarkedConditions {
     let findsValue: Bool
     /// What has led into the block, if it belongs to an `if`.
     var head: Words?
+    /// The head of the `if` that would have returned, if nothing else comes before the current statement.
+    var skipped: Words?
     /// The closure's body.
     let body: Words
   }
@@ -27,8 +29,9 @@ struct MarkedConditions {
   static func texts(for sources: [String]) -> [String] {
     let helpers = StateReads.Helpers(in: sources)
     let calls = CallSyntax.all(named: properties.union(["Action", "On", "Line", "Receive", "Await"]), in: sources)
+    let hasOwnOperators = sources.contains(where: SourceCode.redeclaresOperator)
     return zip(sources, calls).map { source, calls in
-      var marked = MarkedConditions(code: SourceCode(source))
+      var marked = MarkedConditions(code: SourceCode(source, hasOwnOperators: hasOwnOperators))
       for call in calls { marked.mark(call, helpers) }
       return marked.code.text(inserting: marked.insertions)
     }
@@ -62,12 +65,16 @@ struct MarkedConditions {
   private mutating func mark(block: Words, _ outer: Scope, isResult: Bool) {
     var scope = outer
     let all = statements(of: block)
-    for statement in all {
+    for (index, statement) in all.enumerated() {
       let rest = statement.dropFirst()
+      scope.skipped = index == 1 ? skippedHead(of: all[0]) : nil
       switch statement.first?.text {
       case "return": mark(result: rest, scope)
       case "guard": mark(guard: rest, &scope)
-      case "let", "var": scope.reads.bind(statement)
+      case "let", "var":
+        for declaration in statement.parts(separatedBy: ",") {
+          scope.reads.bind(declaration, isVariable: statement.first?.text == "var")
+        }
       case "if", "for", "while", "do", "repeat":
         mark(branches: statement, scope, isResult: isResult && all.count == 1 && statement.first?.text == "if")
       case "switch": mark(switch: statement, scope, isResult: isResult && all.count == 1)
@@ -76,15 +83,24 @@ struct MarkedConditions {
     }
   }
 
+  private func skippedHead(of statement: Words) -> Words? {
+    guard statement.first?.text == "if", let brace = statement.outsideBrackets.last, statement[brace].text == "{",
+      statement[brace + 1].text == "return", !statement.contains(where: { $0.text == "else" })
+    else { return nil }
+    return statement[..<brace].dropFirst()
+  }
+
   /// An expression statement stays with the statement before it, which does no harm.
   private func statements(of block: Words) -> [Words] {
     let starts = block.outsideBrackets.filter { index in
       guard index > block.startIndex else { return true }
       let previous = block[index - 1].text
-      return Self.keywords.contains(block[index].text) && (block[index].startsLine || previous == ";")
+      let isLabel = block[(index + 1)...].first?.text == ":" && block[index].isName && previous == "}"
+      return (isLabel || Self.keywords.contains(block[index].text)) && (block[index].startsLine || previous == ";")
         && ![",", "else", "=", "return", "guard", "if"].contains(previous)
     }
     return zip(starts, starts.dropFirst() + [block.endIndex]).map { block[$0..<$1].withoutSemicolon }
+      .map { $0.dropFirst().first?.text == ":" ? $0.dropFirst(2) : $0 }
   }
 
   private mutating func mark(branches statement: Words, _ outer: Scope, isResult: Bool) {
@@ -128,10 +144,11 @@ struct MarkedConditions {
     for clause in statement[..<end].parts(separatedBy: ",") {
       if refuses, ["let", "var", "case"].contains(clause.first?.text) {
         // Such a clause is no expression, so it counts as false until it has been passed.
-        let call = start(of: "condition", at: clause, code.text(of: clause), scope.reads.paths(in: clause))
+        let text = text(ofBinding: clause)
+        let call = start(of: "condition", at: clause, text, scope.reads.paths(in: clause))
         scope.reads.bind(clause)
         insertions[code.start(of: clause), default: ""] += " !\(call)false), "
-        let passed = start(of: "condition", at: clause, code.text(of: clause), [])
+        let passed = start(of: "condition", at: clause, text, [])
         insertions[code.end(of: clause), default: ""] += ", \(passed)true) "
       } else if refuses {
         mark(conjunction: clause, scope)
@@ -139,6 +156,11 @@ struct MarkedConditions {
         scope.reads.bind(clause)
       }
     }
+  }
+
+  private func text(ofBinding clause: Words) -> String {
+    let isOptional = clause.first?.text != "case" && clause.dropFirst(2).first?.text == "=" && clause.count > 3
+    return isOptional ? "\(code.text(of: clause.dropFirst(3))) != nil" : code.text(of: clause)
   }
 
   // MARK: Expressions
@@ -153,6 +175,8 @@ struct MarkedConditions {
     let function = scope.findsValue ? "finding" : "condition"
     if isRefusal(result), let head = scope.head {
       wrap(result, start(of: function, at: head, "!(\(code.text(of: head)))", scope.reads.paths(in: head)))
+    } else if isRefusal(result), let head = scope.skipped {
+      wrap(result, start(of: function, at: head, code.text(of: head), scope.reads.paths(in: head, isNested: true)))
     } else if isRefusal(result) {
       let paths = scope.reads.paths(in: scope.body[..<result.startIndex], isNested: true)
       wrap(result, start(of: function, at: result, "the guard", paths))

@@ -1,6 +1,6 @@
 /// The bytes of a source, for code that quotes or rewrites a run of its words.
 struct SourceCode {
-  /// The operators that bind at least as tightly as `&&`.
+  /// The standard operators that bind at least as tightly as `&&`.
   private static let tightOperators: Set<String> = [
     "&&", "==", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/", "%", "??", "!", ".", "?.", "!.", "...", "..<", "&", "|",
     "^", "<<", ">>", "&+", "&-", "&*", "~=",
@@ -8,8 +8,11 @@ struct SourceCode {
 
   private let tokens: SourceTokens
   private let bytes: [UInt8]
+  /// Whether the standard operators may have another precedence.
+  private let hasOwnOperators: Bool
 
-  init(_ source: String) {
+  init(_ source: String, hasOwnOperators: Bool) {
+    self.hasOwnOperators = hasOwnOperators
     tokens = SourceTokens(source)
     bytes = Array(source.utf8)
   }
@@ -35,19 +38,28 @@ struct SourceCode {
 
   /// The words on one line, without the comments that end a line.
   func text(of words: ArraySlice<SourceWord>) -> String {
-    verbatim(words).replacing(/(?m)\s\/\/[^"\n]*$/, with: "").split(whereSeparator: \.isWhitespace)
-      .joined(separator: " ")
+    let lines = verbatim(words).split(whereSeparator: \.isNewline).map { line in
+      line.replacing(/(^|\s)\/\/[^"]*$/, with: "").replacing(/^\s+|\s+$/, with: "").replacing("\t", with: " ")
+    }
+    return lines.filter { !$0.isEmpty }.joined(separator: " ")
   }
 
   func text(inserting insertions: [Int: String]) -> String {
     String(decoding: bytes.indices.flatMap { (insertions[$0] ?? "").utf8 + [bytes[$0]] }, as: UTF8.self)
   }
 
+  /// Whether a source declares one of the standard operators again.
+  static func redeclaresOperator(_ source: String) -> Bool {
+    source.matches(of: /\boperator\s+([^\s:]+)/).contains { tightOperators.contains(String($0.1)) }
+  }
+
   /// The operands of `&&`, or the whole expression if another operator might bind less tightly.
   func conjuncts(of expression: ArraySlice<SourceWord>) -> [ArraySlice<SourceWord>] {
     let all = operators(in: expression)
-    guard all.allSatisfy({ Self.tightOperators.contains($0.text) }), !expression.contains(where: { $0.text == "try" })
-    else { return [expression] }
+    let isLoose = expression.outsideBrackets.contains { [":", "try"].contains(expression[$0].text) }
+    guard !hasOwnOperators, !isLoose, all.allSatisfy({ Self.tightOperators.contains($0.text) }) else {
+      return [expression]
+    }
     let ands = all.filter { $0.text == "&&" }.map(\.index)
     return zip([expression.startIndex] + ands.map { $0 + 2 }, ands + [expression.endIndex]).map { expression[$0..<$1] }
       .filter { !$0.isEmpty }

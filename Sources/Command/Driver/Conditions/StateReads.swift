@@ -13,6 +13,8 @@ struct StateReads {
     case anyKey
     /// The locals of the process that takes the step.
     case process
+    /// Begins a path that only a called function names.
+    case guess
   }
 
   struct Path: Hashable {
@@ -27,6 +29,7 @@ struct StateReads {
         case .key(let key): "#\(keys.firstIndex(of: key) ?? 0)"
         case .anyKey: "*"
         case .process: "@"
+        case .guess: "?"
         }
       }.joined(separator: ".")
     }
@@ -36,9 +39,18 @@ struct StateReads {
   struct Helpers {
     /// By name. `states` are the names that stand for the state in the body.
     fileprivate var all: [String: [(states: [String], body: Words)]] = [:]
+    /// The fields to which subscripts pass on their key, as `replicas` in `subscript(i: Int) -> Replica { replicas[i] }`.
+    fileprivate var subscripted: Set<String> = []
 
     init(in sources: [String]) {
       for words in sources.map({ SourceWord.all(in: $0, SourceTokens($0)) }) {
+        for index in words.indices where words[index].text == "subscript" {
+          let declaration = words[(index + 1)...].statement
+          let key = declaration.group.prefix { $0.text != ":" }.last?.text
+          let body = Array(declaration.afterGroup.drop { $0.text != "{" }.map(\.text).filter { $0 != "get" })
+          let start = body.drop { ["{", "return", "self", "."].contains($0) }.prefix(4)
+          subscripted.insert(start.dropFirst() == ["[", key ?? "", "]"] ? start[start.startIndex] : "")
+        }
         for index in words.indices.dropLast() where ["func", "var"].contains(words[index].text) {
           let declaration = words[index...].statement
           guard let brace = declaration.outsideBrackets.first(where: { ["{", "="].contains(words[$0].text) }),
@@ -63,6 +75,7 @@ struct StateReads {
   private let code: SourceCode
   private let helpers: Helpers
   private var names: [String: Meaning] = [:]
+  private var variables: Set<String> = []
 
   /// - Parameter parameters: The names of the closure's parameters, of which the first is the state.
   init(parameters: [String], isOfRole: Bool, _ code: SourceCode, _ helpers: Helpers) {
@@ -78,16 +91,22 @@ struct StateReads {
   // MARK: Local names
 
   /// Takes note of the names that a declaration, a clause of a condition, or the head of a loop introduces.
-  mutating func bind(_ clause: Words) {
+  mutating func bind(_ clause: Words, isVariable: Bool = false) {
     let equals = code.operators(in: clause).first { $0.text == "=" }?.index
     guard let index = equals ?? clause.outsideBrackets.first(where: { clause[$0].text == "in" }) else { return }
-    let pattern = clause[..<index]
+    let pattern = clause[..<index].drop { ["let", "var"].contains($0.text) }
     let value = clause[(index + 1)...]
-    if equals != nil, pattern.count == 2, let name = pattern.last?.text, let (root, rest) = Self.name(at: value),
+    if isVariable {
+      let guesses =
+        [Path(steps: [.guess])] + paths(in: value).map { Path(steps: [.guess] + $0.steps.drop { $0 == .guess }) }
+      guard let name = pattern.first?.text else { return }
+      define(name, as: .computed(from: guesses))
+      variables.insert(name)
+    } else if equals != nil, pattern.count == 1, let name = pattern.last?.text, let (root, rest) = Self.name(at: value),
       case .part(let start)? = names[root], case let (path, end) = chain(from: start, rest, isNested: false),
       end.isEmpty, !value.contains(where: { helpers.all[$0.text] != nil })
     {
-      names[name] = .part(path)
+      define(name, as: .part(path))
     } else {
       bind(pattern: pattern, to: value)
     }
@@ -99,7 +118,26 @@ struct StateReads {
     for index in untyped.indices where untyped[index].isName && !untyped.isMember(index) {
       let isLabel = untyped[(index + 1)...].first?.text == ":"
       if !isLabel, !["let", "var", "case", "_"].contains(untyped[index].text) {
-        names[untyped[index].text] = .computed(from: read)
+        define(untyped[index].text, as: .computed(from: read))
+      }
+    }
+  }
+
+  /// Keys are computed at the condition, so a remembered key must not use a name that may mean something else by then.
+  private mutating func define(_ name: String, as meaning: Meaning) {
+    names[name] = meaning
+    let unstable = variables.union([name])
+    func stable(_ path: Path) -> Path {
+      Path(
+        steps: path.steps.map { step in
+          guard case .key(let key) = step else { return step }
+          return SourceTokens(key).tokens.contains { unstable.contains($0.text) } ? .anyKey : step
+        })
+    }
+    names = names.mapValues { meaning in
+      switch meaning {
+      case .part(let path): .part(stable(path))
+      case .computed(let paths): .computed(from: paths.map(stable))
       }
     }
   }
@@ -109,10 +147,11 @@ struct StateReads {
   /// - Parameter isNested: Whether the words may use names that are not in scope where the keys are computed.
   func paths(in words: Words, isNested: Bool = false) -> [Path] {
     let own = ownPaths(in: words, isNested: isNested)
-    let usesHelper = own.contains { path in
+    let passesState = own.contains { path in
       if case .member(let name)? = path.steps.first { helpers.all[name] != nil } else { path.steps.isEmpty }
     }
-    return (own + (usesHelper ? pathsOfHelpers(in: words) : [])).filter { !$0.steps.isEmpty }.withoutRepetitions
+    let guesses = passesState ? [Path()] + pathsOfHelpers(in: words) : []
+    return (own.filter { !$0.steps.isEmpty } + guesses.map { Path(steps: [.guess] + $0.steps) }).withoutRepetitions
   }
 
   private func ownPaths(in words: Words, isNested: Bool) -> [Path] {
@@ -166,6 +205,12 @@ struct StateReads {
         path.steps.append(.member(member.text))
         rest = next.dropFirst(2)
       } else if next.first?.text == "[", next.first?.startsLine == false {
+        if path.steps.isEmpty {
+          guard helpers.subscripted.count == 1, let field = helpers.subscripted.first, !field.isEmpty else {
+            return (path, rest)
+          }
+          path.steps = [.member(field)]
+        }
         let items = next.group.dropFirst().dropLast().parts(separatedBy: ",")
         path.steps.append(isNested.flatMap { isNested in items.first.map { key($0, isNested: isNested) } } ?? .anyKey)
         rest = next.afterGroup

@@ -1,10 +1,24 @@
 /// One evaluation of a condition of a guard, with the parts of the state that its text names.
 package struct WatchedCondition {
+  /// A part of the state that a condition names.
+  package struct Read {
+    package var path: String
+    package var value: Value
+    /// Whether only a function that the condition calls names the part.
+    var isGuess: Bool
+
+    package var text: String { "\(path): \(value)" }
+  }
+
+  /// The text for a condition that is not in the source, such as the line at which a process has to be.
+  package static let implicit: String = "the action's implicit condition"
+
   package let line: Int
   package let column: Int
   package let text: String
   package let holds: Bool
   /// Each path has names of members, `#` with the index of a key, `*` for any key, and `@` for the acting process.
+  /// A guess begins with `?`.
   private let paths: [[Substring]]
   /// The values of the subscripts, as Swift prints them.
   var keys: [String] = []
@@ -20,6 +34,11 @@ package struct WatchedCondition {
     self.holds = holds
   }
 
+  func isAtSamePlace(as other: Self) -> Bool { line == other.line && column == other.column }
+
+  /// Whether the condition passes the state on to other code.
+  var mayReadMore: Bool { paths.contains { $0.first == "?" } }
+
   /// A part of the state, as the specification knows it and as a report shows it.
   private struct Place {
     var path: String
@@ -33,20 +52,24 @@ package struct WatchedCondition {
     }
   }
 
-  /// The parts of a state that the condition has read.
+  /// The parts of a state that the condition names.
   ///
   /// - Parameters:
   ///   - shown: The same state, with the names that a log has given to its identities.
   ///   - process: The first argument of the step.
-  package func values(in state: Value, shown: Value, process: Value?) -> [(path: String, value: Value)] {
+  package func reads(in state: Value, shown: Value, process: Value?) -> [Read] {
     let root = Place(path: "", value: state, shown: shown)
-    let all = paths.flatMap { places(at: $0[...], from: root, process: process?.description) }
-      .filter { !$0.path.isEmpty }
+    let all = paths.flatMap { steps in
+      places(at: steps.drop { $0 == "?" }, from: root, process: process?.description).filter { !$0.path.isEmpty }
+        .map { Read(path: $0.path, value: $0.shown, isGuess: steps.first == "?") }
+    }
     var seen: Set<String> = []
-    return all.filter { place in
-      !all.contains { $0.path != place.path && Value.path($0.path, contains: place.path) }
-        && seen.insert(place.path).inserted
-    }.map { ($0.path, $0.shown) }
+    return all.filter { read in
+      !all.contains {
+        $0.path != read.path && Value.path($0.path, contains: read.path) && (read.isGuess || !$0.isGuess)
+      }
+        && seen.insert(read.path).inserted
+    }
   }
 
   private func places(at steps: ArraySlice<Substring>, from place: Place, process: String?) -> [Place] {
@@ -64,11 +87,15 @@ package struct WatchedCondition {
     guard let name = index.map({ keys.indices.contains($0) ? keys[$0] : nil }) ?? (step == "*" ? nil : String(step))
     else { return steps.count > 1 && !children.isEmpty ? descend(to: children) : [place] }
 
-    let matching = children.filter { $0.name == name || index != nil && $0.name == name.debugDescription }
-    if !matching.isEmpty { return descend(to: matching) }
+    // A report can show an identity such as `n2` as its number.
+    let spellings = index == nil ? [name] : [name, name.debugDescription, String(name.drop(while: \.isLetter))]
+    if let match = spellings.lazy.compactMap({ spelling in children.first { $0.name == spelling } }).first {
+      return descend(to: [match])
+    }
     // Only a number or a string is certain to print as the dictionary's keys do.
     guard index != nil, let sample = place.value.asDictionary?.first?.key,
-      let key = sample.asString != nil ? name.debugDescription : Int(sample.description).map({ _ in name })
+      let key = sample.asString != nil
+        ? name.debugDescription : Int(sample.description).flatMap({ _ in Int(name) })?.description
     else { return [place] }
     return [Place(path: "\(place.path)[\(key)]", value: .absent, shown: .absent)]
   }

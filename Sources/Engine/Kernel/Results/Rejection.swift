@@ -37,6 +37,8 @@ package struct Rejection {
     /// If the step is not enabled, the condition that is false, and the parts of the state that it has read.
     package var condition: String?
     package var values: [String] = []
+    /// If no condition is known, what would enable the step.
+    package var remedy: String?
     /// The steps that have last changed those parts. If the parts are not known, this has all parts of the state.
     package var changes: [Change] = []
 

@@ -310,11 +310,19 @@ package final class ConcurrentEvents {
 
   /// Reads the rest of the logs without keeping the events. This confirms a rejection, which is valid only if no unread
   /// line could have let the search continue.
-  package func confirmRejection(relyingOnRepertoire: Bool) throws {
+  ///
+  /// - Parameter ruledOut: The event that `LoneProcess` has ruled out, if that has ended the search.
+  package func confirmRejection(ruledOut: LoggedEvent?) throws {
     keepsEvents = false
     let known = repertoire.entries?.count
     for source in sources.indices { try read(source, upTo: .max) }
-    if relyingOnRepertoire, repertoire.entries?.count != known { throw NeedsWholeLog() }
+    if let ruledOut {
+      guard repertoire.entries?.count == known else { throw NeedsWholeLog() }
+      // Orders that were not tried may get to any other line, and so to one that is lost.
+      for (number, process) in processes.enumerated() {
+        process.explained = number == ruledOut.process ? ruledOut.index : process.count
+      }
+    }
     if hasMissedOrders || messages.wasWaitedForInVain || isInterleaved && dependsOnOrder() { throw NeedsWholeLog() }
   }
 

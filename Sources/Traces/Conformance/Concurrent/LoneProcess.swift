@@ -23,7 +23,7 @@ final class LoneProcess {
     for index in 0..<tracker.current.count { _ = initialStates.insert(tracker.current[index]) }
   }
 
-  /// The result relies on the lines that have been read; see `ConcurrentEvents.confirmRejection(relyingOnRepertoire:)`.
+  /// The result relies on the lines that have been read; see `ConcurrentEvents.confirmRejection(ruledOut:)`.
   func firstRuledOut(among suspects: [LoggedEvent]) -> LoggedEvent? {
     // The instances of an open parameter depend on the lines that have been matched.
     guard !tracker.system.actions.contains(where: { $0.logged?.openParameters.isEmpty == false }),

@@ -1,4 +1,5 @@
 import DistCheckDriver
+import DistCheckKernel
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -222,7 +223,9 @@ struct FileVerification {
 
     var indices = candidates.map(\.offset)[...]
     for case .explained(let explanation) in events ?? [] {
-      guard let index = indices.popFirst(), let reason = explanation?.reasons.first else { continue }
+      guard let index = indices.popFirst(), let reason = explanation?.reasons.first,
+        reason.condition != WatchedCondition.implicit
+      else { continue }
       report.rejection?.candidates[index].condition = reason.condition
       report.rejection?.candidates[index].values = reason.values
     }
