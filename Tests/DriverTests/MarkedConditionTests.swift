@@ -33,7 +33,7 @@ import Testing
     ("if s.a { return false }\nouter: for x in s.b { }\nreturn true", #"\t!(s.a)\ta""#),
     ("let mine = s.a[k], other = s.b\nreturn mine.c", #"\ta.#0.c", keys: [k]"#),
     ("let mine = s.a[k]\nlet k = 1\nreturn mine.c", #"\ta.*.c", keys: []"#),
-    ("var i = 0\nlet mine = s.a[i]\ni += 1\nreturn mine.c", #"\ta.*", keys: []"#),
+    ("var i = 0\nlet mine = s.a[i]\ni += 1\nreturn mine.c", #"\ta.*\t?", keys: []"#),
     ("var s = s\ns.a += 1\nreturn s.a > 0", #"\ts.a > 0\t?\t"#),
     ("if case .idle = s.a { return s.b }\nreturn false", #"\tcase .idle = s.a\ta""#),
   ]) func descriptions(body: String, expected: String) { #expect(marked(body).contains(expected), "\(marked(body))") }

@@ -47,7 +47,9 @@ final class BehaviourHistory {
       if !files.contains(next.file) { files.append(next.file) }
       lastFiles[next.process] = UInt16(clamping: files.firstIndex(of: next.file) ?? 0)
     }
-    event = (lastFiles[next.process], UInt32(truncatingIfNeeded: next.line), UInt32(truncatingIfNeeded: next.number))
+    event.file = lastFiles[next.process]
+    event.line = UInt32(truncatingIfNeeded: next.line)
+    event.number = UInt32(truncatingIfNeeded: next.number)
   }
 
   /// Nil if the log has only one process.

@@ -26,7 +26,7 @@ package final class NativeLog: LogInterpreter {
 
   private let system: TransitionSystem
   private let stateParts: StateParts
-  /// A handler is several actions with one name if several roles call it.
+  /// Several actions can have one name.
   private var numbers: [String: [Int]] = [:]
   /// For each finite parameter type, the ordinals of its values, keyed by their JSON text.
   private var ordinals: [ObjectIdentifier: [String: Int]] = [:]
@@ -88,10 +88,10 @@ package final class NativeLog: LogInterpreter {
   ) throws {
     let types = system.actions[number].parameterTypes
     let elements = try value.elements
-    // Allow extra arguments after the action's parameters. They can say that a message stays in the network, that a request
-    // comes too late and, in a probabilistic model, which random values were drawn.
-    let isLate = try elements.dropFirst(types.count).first?.json == JSON(Value.lateRequest)
-    guard elements.count <= types.count + (system.hasChance || isLate ? 2 : 1) else {
+    // Allow extra arguments after the action's parameters. They can name the caller of a request, say that it comes too
+    // late or that a message stays in the network and, in a probabilistic model, which random values were drawn.
+    let remarks = try elements.dropFirst(types.count + 1).count { try $0.json.string != nil }
+    guard elements.count - min(remarks, 2) <= types.count + (system.hasChance ? 2 : 1) else {
       throw value.error("too many arguments: \(system.actions[number].name) has \(counted(types.count, "parameter"))")
     }
     // For a fault, the extra argument names the lost message, or says that a message stays in the network.

@@ -58,7 +58,8 @@ final class OrderGuide {
   /// - Parameter start: The level at which that order begins.
   /// - Returns: The number of its events that the better order keeps, or nil if there is none.
   func repair(from start: Int, to end: Int, _ longest: () -> EventSequence) -> Int? {
-    repaired = (end, false)
+    repaired.level = end
+    repaired.isUnhindered = false
     stallsUntilRepair -= 1
     guard stallsUntilRepair < 0 else { return nil }
 
@@ -67,7 +68,8 @@ final class OrderGuide {
     let gain = new.events.count - old.count
     poorRepairs = new.isUnhindered || gain >= Self.minGain ? 0 : min(poorRepairs + 1, 20)
     stallsUntilRepair = 1 << poorRepairs - 1
-    repaired = (end + max(0, gain), new.isUnhindered && gain == Self.horizon)
+    repaired.level += max(0, gain)
+    repaired.isUnhindered = new.isUnhindered && gain == Self.horizon
     script = new.events
     scriptStart = start
     followsScript = gain > 0 || followsScript
