@@ -30,7 +30,9 @@ final class BehaviourHistory {
   typealias Edge = (child: Int32, parent: Int32)
 
   @exclusivity(unchecked) private(set) var nodes: [Node] = []
-  @exclusivity(unchecked) private var event: (file: UInt16, line: UInt32, number: UInt32) = (0, 0, 0)
+  @exclusivity(unchecked) private var file: UInt16 = 0
+  @exclusivity(unchecked) private var lineInFile: UInt32 = 0
+  @exclusivity(unchecked) private var event: UInt32 = 0
   @exclusivity(unchecked) private var files: [String] = []
   /// For each process, the file of its latest event.
   @exclusivity(unchecked) private var lastFiles: [UInt16] = []
@@ -47,9 +49,9 @@ final class BehaviourHistory {
       if !files.contains(next.file) { files.append(next.file) }
       lastFiles[next.process] = UInt16(clamping: files.firstIndex(of: next.file) ?? 0)
     }
-    event.file = lastFiles[next.process]
-    event.line = UInt32(truncatingIfNeeded: next.line)
-    event.number = UInt32(truncatingIfNeeded: next.number)
+    file = lastFiles[next.process]
+    lineInFile = UInt32(truncatingIfNeeded: next.line)
+    event = UInt32(truncatingIfNeeded: next.number)
   }
 
   /// Nil if the log has only one process.
@@ -61,8 +63,8 @@ final class BehaviourHistory {
     nodes.append(
       Node(
         parent: parent, action: Int32(choice.action), ordinal: UInt32(truncatingIfNeeded: choice.ordinal),
-        line: UInt32(truncatingIfNeeded: line), isHidden: isHidden, file: event.file, lineInFile: event.line,
-        event: event.number))
+        line: UInt32(truncatingIfNeeded: line), isHidden: isHidden, file: file, lineInFile: lineInFile,
+        event: event))
     return Int32(nodes.count - 1)
   }
 

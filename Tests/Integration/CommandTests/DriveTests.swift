@@ -117,7 +117,8 @@ import Testing
   @Test func aWeakGuardIsFound() async throws {
     let finding = try await drive("if not action: reply['refuses'] = ['Grant']").report["finding"]
     #expect(finding["kind"] == "forbidden")
-    #expect(finding["details"].array.first?.string?.contains(/^s\.waiting\.contains\(\w+\) is false with waiting: \{/) == true)
+    let reason = finding["details"].array.first?.string ?? ""
+    #expect(reason.hasPrefix("s.waiting.contains(c) is false with waiting: {"), "\(reason)")
   }
 
   @Test func hiddenStepsExplainAReply() async throws {

@@ -21,7 +21,8 @@ final class OrderGuide {
   @exclusivity(unchecked) private var scriptStart: Int = 0
   @exclusivity(unchecked) private var followsScript: Bool = false
   /// The deepest level that a repair has reached, and whether it could have gone on.
-  @exclusivity(unchecked) private var repaired: (level: Int, isUnhindered: Bool) = (-1, false)
+  @exclusivity(unchecked) private var repairedLevel: Int = -1
+  @exclusivity(unchecked) private var mayContinue: Bool = false
   /// After each poor repair in a row, twice as many stalls pass without one.
   private var poorRepairs: Int = 0
   private var stallsUntilRepair: Int = 0
@@ -39,7 +40,7 @@ final class OrderGuide {
 
   /// Whether the search has used up an order that can be continued, or has tried many steps at a new dead end.
   func wantsRepair(at level: Int, after steps: Int) -> Bool {
-    steps > 4 * firstPatience ? level > repaired.level : repaired.isUnhindered && level >= repaired.level
+    steps > 4 * firstPatience ? level > repairedLevel : mayContinue && level >= repairedLevel
   }
 
   /// Moves the most promising candidate to the front.
@@ -58,8 +59,8 @@ final class OrderGuide {
   /// - Parameter start: The level at which that order begins.
   /// - Returns: The number of its events that the better order keeps, or nil if there is none.
   func repair(from start: Int, to end: Int, _ longest: () -> EventSequence) -> Int? {
-    repaired.level = end
-    repaired.isUnhindered = false
+    repairedLevel = end
+    mayContinue = false
     stallsUntilRepair -= 1
     guard stallsUntilRepair < 0 else { return nil }
 
@@ -68,8 +69,8 @@ final class OrderGuide {
     let gain = new.events.count - old.count
     poorRepairs = new.isUnhindered || gain >= Self.minGain ? 0 : min(poorRepairs + 1, 20)
     stallsUntilRepair = 1 << poorRepairs - 1
-    repaired.level += max(0, gain)
-    repaired.isUnhindered = new.isUnhindered && gain == Self.horizon
+    repairedLevel += max(0, gain)
+    mayContinue = new.isUnhindered && gain == Self.horizon
     script = new.events
     scriptStart = start
     followsScript = gain > 0 || followsScript
